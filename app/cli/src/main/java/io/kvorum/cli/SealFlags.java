@@ -30,10 +30,6 @@ final class SealFlags {
     @Option(names = "--identity", paramLabel = "FILE", description = "Private key (PEM) that decrypts the bundle.")
     private @Nullable Path identity;
 
-    boolean isGiven() {
-        return passphraseFile != null || recipient != null || identity != null;
-    }
-
     Seal toClose() {
         return passphrase()
                 .or(() ->

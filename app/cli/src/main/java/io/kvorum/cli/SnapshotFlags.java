@@ -28,14 +28,14 @@ import tools.jackson.databind.node.ObjectNode;
 final class SnapshotFlags {
     @Option(
             names = {"--data-dir", "-d"},
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             defaultValue = NodeSettings.DATA_DIR,
             description = "Data directory.")
     private Path dataDir;
 
     @Option(
             names = {"--dir", "--etcd-snapshot-dir"},
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             description = "Snapshot directory (default: the server's setting).")
     private @Nullable Path folder;
 

@@ -169,7 +169,8 @@ final class TokenCommand implements Runnable {
         @Spec
         private CommandSpec spec;
 
-        @SuppressWarnings("UnusedVariable") // accepted for compatibility with K3s, whose command contacts no server either
+        @SuppressWarnings(
+                "UnusedVariable") // accepted for compatibility with K3s, whose command contacts no server either
         @Mixin
         private Where where;
 

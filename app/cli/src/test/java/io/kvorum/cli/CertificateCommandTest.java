@@ -21,7 +21,7 @@ final class CertificateCommandTest {
     private ServerCertificates certificates;
 
     @BeforeEach
-    void aServerHasRunHere() {
+    void createServerCertificates() {
         InstantSource clock = InstantSource.system();
         certificates = ServerCertificates.open(data.resolve("server/tls"), clock);
         certificates.admin();
@@ -102,11 +102,11 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void aServiceThereIsNotIsNamed() {
+    void unknownServiceIsReported() {
         Said said = certificate("check", "--service", "etdc");
 
         assertThat(said.exitCode()).isEqualTo(2);
-        assertThat(said.err()).contains("there is no service \"etdc\"", "kubelet");
+        assertThat(said.err()).contains("unknown service \"etdc\"", "kubelet");
     }
 
     @Test
@@ -135,7 +135,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void whereNothingHasRunThereIsNothingToTrust() {
+    void trustFailsWithoutCas() {
         Said said = run(
                 "certificate", "trust", "--data-dir", data.resolve("elsewhere").toString());
 

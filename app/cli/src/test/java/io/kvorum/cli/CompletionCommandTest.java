@@ -44,7 +44,7 @@ final class CompletionCommandTest {
     }
 
     @Test
-    void bashCompletesFlagsOfACommandBelowACommand() throws Exception {
+    void bashCompletesFlagsOfASubcommand() throws Exception {
         assertThat(offered("kvorum", "certificate", "check", "--ser")).contains("--service");
     }
 

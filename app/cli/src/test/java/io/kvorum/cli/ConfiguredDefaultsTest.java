@@ -30,7 +30,7 @@ final class ConfiguredDefaultsTest {
     }
 
     @Test
-    void aCommandFindsTheServerWhereItsConfigurationPutsIt() throws Exception {
+    void commandFindsTheServerFromTheConfigurationFile() throws Exception {
         ConfiguredDefaults defaults = of("data-dir: /mnt/k3s\nhttps-listen-port: 7443\n", Map.of());
 
         assertThat(defaults.defaultValue(option("--data-dir", "-d"))).isEqualTo("/mnt/k3s");
@@ -47,7 +47,7 @@ final class ConfiguredDefaultsTest {
     }
 
     @Test
-    void aServerNamedByTheEnvironmentIsAnother() throws Exception {
+    void serverInTheEnvironmentOverridesTheConfiguredPort() throws Exception {
         ConfiguredDefaults defaults = of("https-listen-port: 7443\n", Map.of("K3S_URL", "https://192.0.2.1:6443"));
 
         assertThat(defaults.defaultValue(option("-s", "--server"))).isNull();

@@ -33,7 +33,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void lessIsLeftAlone() {
+    void smallerGrowthIsNotCollected() {
         var heap = new Heap(60 * MB, 89 * MB);
 
         collector.look(heap);
@@ -51,7 +51,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void whatTheStartLeftBehindIsCollected() {
+    void startupGarbageIsCollected() {
         var heap = new Heap(0, 90 * MB);
 
         collector.look(heap);
@@ -60,7 +60,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void theYoungGenerationIsLargeWhileThereIsMuchToDo() {
+    void youngGenerationIsLargeUnderLoad() {
         var heap = new Heap(60 * MB, 60 * MB);
 
         lookAfter(heap, 0, 50, 50, 0, 50);
@@ -69,7 +69,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void aFullCollectionUnderLoadLeavesItLarge() {
+    void fullCollectionUnderLoadKeepsTheYoungGenerationLarge() {
         var heap = new Heap(60 * MB, 60 * MB);
 
         lookAfter(heap, 50);
@@ -80,7 +80,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void itIsSmallAgainAfterAMinuteWithLittleToDo() {
+    void youngGenerationShrinksAfterAnIdleMinute() {
         var heap = new Heap(60 * MB, 60 * MB);
 
         lookAfter(heap, 50, 1, 1, 1, 1, 1);
@@ -102,7 +102,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void aSteadyLoadChangesItOnce() {
+    void steadyLoadResizesTheYoungGenerationOnce() {
         var heap = new Heap(60 * MB, 60 * MB);
 
         // the large young generation is collected half as often

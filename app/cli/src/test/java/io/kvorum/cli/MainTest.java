@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 final class MainTest {
     /** Each run builds only the invoked command. */
     @Test
-    void aCommandBelowAnotherIsFoundByEachOfItsNames() {
+    void subcommandIsFoundByEachAlias() {
         Main.commandLine()
                 .getSubcommands()
                 .forEach((name, command) -> command.getSubcommands()
@@ -22,7 +22,7 @@ final class MainTest {
     }
 
     @Test
-    void aCommandThatIsNotThereIsAWrongUse() {
+    void unknownCommandIsAUsageError() {
         assertThat(Main.run(new String[] {"token", "lst"})).isEqualTo(2);
         assertThat(Main.run(new String[] {"etcd-snapshot", "lst"})).isEqualTo(2);
     }

@@ -23,7 +23,7 @@ final class SettingsHelpTest {
     }
 
     @Test
-    void settingsThatDoNothingAreNamedApart() {
+    void ignoredOptionsAreListedSeparately() {
         List<String> lines = help("server");
         int apart = lines.indexOf("Accepted for compatibility with K3s, but ignored:");
 

@@ -18,13 +18,13 @@ final class SnapshotArgumentsTest {
     }
 
     @Test
-    void flagsAloneMeanToSave() {
+    void flagsWithoutASubcommandMeanSave() {
         assertThat(ordered("etcd-snapshot --name before-upgrade --node-name h1 --alsologtostderr"))
                 .isEqualTo("etcd-snapshot save --name before-upgrade --node-name h1 --alsologtostderr");
     }
 
     @Test
-    void whatIsInOrderStaysAsItIs() {
+    void orderedArgumentsAreUnchanged() {
         for (String typed :
                 new String[] {"etcd-snapshot", "etcd-snapshot --help", "etcd-snapshot save --s3", "token list"}) {
             assertThat(ordered(typed)).isEqualTo(typed);

@@ -111,7 +111,7 @@ class SnapshotInBucketTest {
     }
 
     @Test
-    void withTheFlagANameMeansWhatIsInTheServersBucket() throws IOException {
+    void withS3ANameRefersToTheServersBucket() throws IOException {
         Said verified = run("verify", "--etcd-s3", "on-demand-h1");
 
         assertThat(verified.exitCode()).describedAs(verified.err()).isZero();

@@ -29,7 +29,7 @@ class SnapshotTokenTest {
     private Path folder;
 
     @BeforeEach
-    void aSnapshotOfThisMachinesCluster() throws IOException {
+    void createSnapshotOfTheLocalCluster() throws IOException {
         Path server = Files.createDirectory(folder.resolve("server"));
         Files.writeString(server.resolve("token"), "present\n");
         String sealed = BootstrapCipher.encrypt("present", "{}".getBytes(StandardCharsets.UTF_8));
@@ -45,7 +45,7 @@ class SnapshotTokenTest {
 
     /** The check applies to the given token, even if this host has another one that matches. */
     @Test
-    void aTokenOnTheCommandLineIsJudgedAsItIs() {
+    void onlyTheTokenOnTheCommandLineIsChecked() {
         assertThat(verify()).isZero();
         assertThat(verify("--token", "present")).isZero();
         assertThat(verify("--token", "another")).isOne();

@@ -27,7 +27,7 @@ class StopSignalTest {
     }
 
     @Test
-    void whatWasStartedNonethelessIsStoppedInOrder() {
+    void startupThatCompletesDespiteTheSignalIsStoppedInOrder() {
         try (var signal = new StopSignal()) {
             Optional<String> started = signal.start(() -> {
                 signal.ask();

@@ -32,7 +32,7 @@ class AutoscalingTest {
     private final AtomicReference<String> metrics = new AtomicReference<>("{\"items\":[]}");
 
     @Test
-    void aDeploymentGrowsWithWhatItsPodsUse() throws Exception {
+    void deploymentScalesWithPodUsage() throws Exception {
         try (LocalControlPlane plane = LocalControlPlane.start(folder.resolve("plane"));
                 KubernetesClient client = plane.client()) {
             HttpsServer server = OtherApiServer.start(

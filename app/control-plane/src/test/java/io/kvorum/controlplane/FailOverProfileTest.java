@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class FailOverProfileTest {
     @Test
-    void atTheEdgePodsRunElsewhereWithinHalfAMinuteAndOneLostRenewalMovesNothing() {
+    void edgeProfileReschedulesWithin30SecondsAndToleratesOneMissedRenewal() {
         FailOverProfile edge = FailOverProfile.of(true);
 
         assertThat(edge.expected()).isLessThanOrEqualTo(Duration.ofSeconds(30));
@@ -15,7 +15,7 @@ class FailOverProfileTest {
     }
 
     @Test
-    void otherwiseNothingDiffersFromUpstream() {
+    void defaultProfileMatchesUpstream() {
         FailOverProfile standard = FailOverProfile.of(false);
 
         assertThat(standard.nodeGrace()).isEqualTo(Duration.ofSeconds(40));

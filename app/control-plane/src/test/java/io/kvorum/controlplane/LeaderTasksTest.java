@@ -24,7 +24,7 @@ class LeaderTasksTest {
     private Path folder;
 
     @Test
-    void tasksThatStillWaitForTheApiAreOverOnceTheyAreClosed() throws InterruptedException {
+    void closeStopsTasksThatStillWaitForTheApi() throws InterruptedException {
         var asked = new CountDownLatch(1);
         var ended = new CountDownLatch(1);
         Endpoint away = exchange -> {

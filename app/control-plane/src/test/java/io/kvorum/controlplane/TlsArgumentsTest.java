@@ -16,7 +16,7 @@ class TlsArgumentsTest {
     }
 
     @Test
-    void withoutArgumentsTheStandardHolds() {
+    void defaultsApplyWithoutArguments() {
         assertThat(etcd(Map.of())).isEqualTo(TlsRules.STANDARD);
         assertThat(ApiSettings.tls(Map.of())).isEqualTo(TlsRules.STANDARD);
     }
@@ -43,7 +43,7 @@ class TlsArgumentsTest {
 
         assertThatThrownBy(() -> etcd(Map.of("cipher-suites", "ECDHE-ECDSA-AES256-GCM-SHA384")))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("is no cipher suite");
+                .hasMessageContaining("unknown cipher suite");
         assertThatThrownBy(() -> etcd(Map.of("cipher-suites", SUITE, "tls-min-version", "TLS1.3")))
                 .isInstanceOf(OperatorError.class);
     }

@@ -106,7 +106,7 @@ public final class Agent implements AutoCloseable {
                 "container runtime", AgentStart.startRuntime(config.dataDir(), config.node(), lastNetwork));
         ServerToken token = token();
         List<X509Certificate> authorities = new ServerAuthority(node, token, asked).find();
-        say("retrieved the cluster CA");
+        logProgress("retrieved the cluster CA");
 
         @Nullable LoadBalancer balancer = config.isBalanced() ? balancer(node, authorities) : null;
         URI servers = balancer == null
@@ -120,18 +120,18 @@ public final class Agent implements AutoCloseable {
                 ? begun
                 : parts.started("container runtime with the cluster's pod network", begun.restartedIn(network));
         AgentKubeconfigs.write(config.agentFolder(), servers);
-        say("joined the cluster");
+        logProgress("joined the cluster");
 
         var clients = new AgentStart.Clients(
                 parts.started("kubelet client", client("kubelet", servers, credentials, credentials.kubelet())),
                 parts.started(
                         "service proxy client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
         NodeAgent agent =
-                parts.started("kubelet", AgentStart.start(order(credentials, settings), clients, runtime, clock));
+                parts.started("kubelet", AgentStart.start(setup(credentials, settings), clients, runtime, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
         if (settings.sharesImages()) {
             new ImageSharing(
-                            order(credentials, settings).door(),
+                            setup(credentials, settings).listener(),
                             credentials.kubelet(),
                             credentials.serverAuthorities(),
                             agent)
@@ -160,7 +160,7 @@ public final class Agent implements AutoCloseable {
         long end = System.nanoTime() + RUNNING_LIMIT.toNanos();
         while (asked.getCount() > 0 && System.nanoTime() < end) {
             if (agent.awaitRunningPods(LOOK)) {
-                say("the node is ready");
+                logProgress("the node is ready");
                 return;
             }
         }
@@ -204,8 +204,8 @@ public final class Agent implements AutoCloseable {
                 TlsMaterial.certificate(new PinnedServerTrust(credentials.serverAuthorities()), identity));
     }
 
-    private AgentStart.Order order(NodeCredentials credentials, ClusterSettings settings) {
-        return new AgentStart.Order(
+    private AgentStart.NodeSetup setup(NodeCredentials credentials, ClusterSettings settings) {
+        return new AgentStart.NodeSetup(
                 config.dataDir(),
                 config.node(),
                 AgentStart.network(
@@ -218,11 +218,11 @@ public final class Agent implements AutoCloseable {
                         .with(settings.enforcesPolicies(), settings.leadsServices()),
                 settings.hasCloudController(),
                 FailOverProfile.of(settings.isEdgeFailOver()),
-                AgentStart.door(
+                AgentStart.listener(
                         config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())));
     }
 
-    private void say(String what) {
+    private void logProgress(String what) {
         LOG.atInfo()
                 .addKeyValue("afterMillis", (System.nanoTime() - begun) / 1_000_000)
                 .log(what);

@@ -91,13 +91,13 @@ final class AgentStart {
      *
      * @param hasCloudController true if the built-in cloud controller is enabled, which sets the provider ID
      */
-    record Order(
+    record NodeSetup(
             Path dataDir,
             NodeSettings node,
             NodeAgentConfig.Network network,
             boolean hasCloudController,
             FailOverProfile failOver,
-            NodeAgentConfig.Door door) {}
+            NodeAgentConfig.Door listener) {}
 
     /** Starts a server's kubelet. */
     static NodeAgent start(
@@ -109,7 +109,7 @@ final class AgentStart {
             throws InterruptedException {
         ClusterNetwork network = config.network();
         return start(
-                new Order(
+                new NodeSetup(
                         config.dataDir(),
                         config.node(),
                         network(
@@ -124,17 +124,17 @@ final class AgentStart {
                                         config.cluster().leadsServices()),
                         config.cluster().hasCloudController(),
                         config.failOver(),
-                        door(config, certificates)),
+                        listener(config, certificates)),
                 clients,
                 runtime,
                 clock);
     }
 
     /** @throws OperatorError if this host does not meet a node's requirements */
-    static NodeAgent start(Order order, Clients clients, NodeRuntime runtime, InstantSource clock)
+    static NodeAgent start(NodeSetup setup, Clients clients, NodeRuntime runtime, InstantSource clock)
             throws InterruptedException {
         var agent = new NodeAgent(
-                agentConfig(order, NodePaths.under(order.dataDir())), clients.node(), clients.proxy(), runtime, clock);
+                agentConfig(setup, NodePaths.under(setup.dataDir())), clients.node(), clients.proxy(), runtime, clock);
         try {
             agent.start();
             return agent;
@@ -148,8 +148,8 @@ final class AgentStart {
         return Path.of(System.getenv().getOrDefault("KVORUM_HOME", "/usr/local/lib/kvorum"));
     }
 
-    private static NodeAgentConfig agentConfig(Order order, NodePaths paths) {
-        NodeSettings node = order.node();
+    private static NodeAgentConfig agentConfig(NodeSetup setup, NodePaths paths) {
+        NodeSettings node = setup.node();
         KubeletSettings arguments = kubeletSettings(node, paths);
         return new NodeAgentConfig(
                 new NodeAgentConfig.Identity(
@@ -157,23 +157,23 @@ final class AgentStart {
                         node.address(),
                         node.externalAddresses(),
                         Version.CURRENT.kubernetes(),
-                        providerId(order, arguments),
-                        !order.hasCloudController()
+                        providerId(setup, arguments),
+                        !setup.hasCloudController()
                                 && arguments.get(KubeletOptions.CLOUD_PROVIDER).equals("external"),
                         labels(node.labels()),
                         node.startAnnotations(),
                         taints(node.taints()),
                         List.of()),
                 paths,
-                order.network(),
+                setup.network(),
                 new NodeAgentConfig.Images(node.pauseImage(), PULL_LIMIT),
-                NodeAgentConfig.Limits.of(arguments, order.failOver().leaseRenewal()),
-                order.door());
+                NodeAgentConfig.Limits.of(arguments, setup.failOver().leaseRenewal()),
+                setup.listener());
     }
 
-    private static String providerId(Order order, KubeletSettings arguments) {
-        return order.hasCloudController() && !arguments.isSet(KubeletOptions.PROVIDER_ID)
-                ? "k3s://" + order.node().name()
+    private static String providerId(NodeSetup setup, KubeletSettings arguments) {
+        return setup.hasCloudController() && !arguments.isSet(KubeletOptions.PROVIDER_ID)
+                ? "k3s://" + setup.node().name()
                 : arguments.get(KubeletOptions.PROVIDER_ID);
     }
 
@@ -212,7 +212,7 @@ final class AgentStart {
     }
 
     /** Returns the kubelet's listener settings, with a certificate that a server signed. */
-    static NodeAgentConfig.Door door(NodeSettings node, X509ExtendedKeyManager keys, X509TrustManager callers) {
+    static NodeAgentConfig.Door listener(NodeSettings node, X509ExtendedKeyManager keys, X509TrustManager callers) {
         return new NodeAgentConfig.Door(node.address(), KUBELET_PORT, HEALTH_PORT, keys, callers);
     }
 
@@ -221,11 +221,11 @@ final class AgentStart {
         return new InetSocketAddress(node.address(), KUBELET_PORT);
     }
 
-    static NodeAgentConfig.Door door(ServerConfig config, ServerCertificates certificates) {
+    static NodeAgentConfig.Door listener(ServerConfig config, ServerCertificates certificates) {
         NodeSettings node = config.node();
         var keys = certificates.live(
                 certificates.kubeletServing(node.name(), List.of(node.address()), config.agentFolder()));
-        return door(node, keys, Trust.in(certificates.clientAuthorities()));
+        return listener(node, keys, Trust.in(certificates.clientAuthorities()));
     }
 
     private static SortedMap<String, String> labels(List<String> given) {

@@ -113,7 +113,7 @@ final class ExternalDatastore implements ServerStore {
     }
 
     private ServerFiles files(SharedBootstrapData shared, MemberIdentity self) {
-        String token = config.admission().token();
+        String token = config.tokens().token();
         boolean isNew = !shared.take(token, clock.instant());
         ServerFiles files = ServerFiles.ensure(config, self, isNew, clock);
         files.certificates().awaitServiceAccountKeys(); // the other servers need the key too

@@ -30,7 +30,7 @@ record HelmController(ServerConfig config) {
     }
 
     private boolean isWanted() {
-        return !config.leftOut().contains(HelmCharts.NAME);
+        return !config.disabled().contains(HelmCharts.NAME);
     }
 
     private HelmSettings settings() {

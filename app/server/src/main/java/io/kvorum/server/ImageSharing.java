@@ -16,17 +16,17 @@ import javax.net.ssl.KeyManager;
 /**
  * Starts a node's registry mirror for {@code --embedded-registry}.
  *
- * @param door the kubelet's listener, whose certificate the mirror also presents
+ * @param listener the kubelet's listener, whose certificate the mirror also presents
  * @param identity the client certificate for other nodes' mirrors
  * @param agent supplies the list of nodes
  */
 record ImageSharing(
-        NodeAgentConfig.Door door, KeyManager identity, List<X509Certificate> serverAuthorities, NodeAgent agent) {
+        NodeAgentConfig.Door listener, KeyManager identity, List<X509Certificate> serverAuthorities, NodeAgent agent) {
     /** Call after the container runtime has started. */
     void start(Parts parts, NodeRuntime runtime) throws InterruptedException {
         var self = new ImageMirror.NodeIdentity(
-                door.bindAddress(),
-                new Tls(door.keys(), door.callers(), ClientCertificates.NEEDED),
+                listener.bindAddress(),
+                new Tls(listener.keys(), listener.callers(), ClientCertificates.NEEDED),
                 Trust.clientContext(serverAuthorities, identity),
                 Pem.encode(serverAuthorities));
         runtime.shareImages(self, agent::nodes).ifPresent(mirror -> parts.started("image mirror", mirror));

@@ -92,10 +92,10 @@ public final class LocalMachine {
     }
 
     /** If the default route uses this interface, returns the same address as without {@code --flannel-iface}. */
-    private static Optional<String> addressOf(String card) {
+    private static Optional<String> addressOf(String interfaceName) {
         try {
-            Command list =
-                    Command.of(LISTING_LIMIT, "ip", "-o", "-4", "address", "show", "dev", card, "scope", "global");
+            Command list = Command.of(
+                    LISTING_LIMIT, "ip", "-o", "-4", "address", "show", "dev", interfaceName, "scope", "global");
             List<String> addresses = addressesIn(list.run().output());
             return addressOfDefaultRoute()
                     .filter(addresses::contains)
@@ -103,7 +103,7 @@ public final class LocalMachine {
         } catch (CommandFailed e) {
             throw new OperatorError(
                     "cannot list the addresses of network interface %s; set --node-ip: %s"
-                            .formatted(card, e.getMessage()),
+                            .formatted(interfaceName, e.getMessage()),
                     e);
         }
     }

@@ -54,7 +54,7 @@ final class PackagedParts {
     }
 
     private boolean isWanted(String name) {
-        return !config.leftOut().contains(name);
+        return !config.disabled().contains(name);
     }
 
     /** Returns true if there is a K3s {@code .skip} file. A skipped component is not installed, but keeps running if it already is. */

@@ -135,7 +135,7 @@ public final class Server implements AutoCloseable {
         parts.started("data directory lock", DataFolderLock.take(config.dataDir()));
         var storageVersion = new StorageVersion(config.serverFolder());
         storageVersion.rejectNewer();
-        StoreFolders folders = finishWhatWasCutOff();
+        StoreFolders folders = completeInterruptedChanges();
         boolean isUpgrade =
                 !storageVersion.isOfThisRelease() && ChosenDatastore.hasLocalData(config.datastoreSettings());
         if (meanwhile == null) {
@@ -147,10 +147,10 @@ public final class Server implements AutoCloseable {
         this.store = store;
         @Nullable NodeRuntime runtime = config.runsAgent() ? startRuntime() : null;
         ServerFiles files = store.prepare();
-        say("loaded keys and certificates");
+        logProgress("loaded keys and certificates");
         var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, clock);
         ClusterMembership membership = store.open(plane, files);
-        say("opened the datastore");
+        logProgress("opened the datastore");
         if (isUpgrade) {
             UpgradeSnapshot.save(
                     config.snapshots(),
@@ -161,7 +161,7 @@ public final class Server implements AutoCloseable {
         }
         storageVersion.write();
         Serving serving = serve(plane, files, membership);
-        say("the API server is listening");
+        logProgress("the API server is listening");
         config.failOver().announce();
         startVirtualAddresses(files.certificates(), serving.api());
         @Nullable NodeAgent agent = runtime == null ? null : startAgent(files.certificates(), serving, runtime);
@@ -177,7 +177,7 @@ public final class Server implements AutoCloseable {
         folders.allowReset();
         // Closed first, so that leadership and the virtual IP move before the other components stop.
         parts.started("lead", store::handOverLeadership);
-        say("the server is ready");
+        logProgress("the server is ready");
     }
 
     /** The components that serve requests on the API port. */
@@ -266,7 +266,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void serveMetrics(ServerCertificates certificates, ApiServer api) {
-        if (!config.leftOut().contains(MetricsApi.NAME)) {
+        if (!config.disabled().contains(MetricsApi.NAME)) {
             KubernetesClient client = parts.started(
                     MetricsApi.NAME, client(MetricsApi.NAME, api, certificates.live(certificates.supervisor())));
             api.serveToo(MetricsApi.GROUP, MetricsApi.VERSION, new MetricsApi(client, clock));
@@ -274,7 +274,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void startAddons(ServerCertificates certificates, Serving serving) {
-        Set<String> disabled = new TreeSet<>(config.leftOut());
+        Set<String> disabled = new TreeSet<>(config.disabled());
         // a manifest with this name installs a replacement for the Helm controller
         disabled.remove(HelmCharts.NAME);
         started(new Addons(
@@ -292,7 +292,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Completes an interrupted restore or CA rotation. */
-    private StoreFolders finishWhatWasCutOff() {
+    private StoreFolders completeInterruptedChanges() {
         var folders = new StoreFolders(config.serverFolder(), config.agentFolder());
         folders.finish(clock.instant());
         StagedAuthorities.takeOver(config.serverFolder(), config.agentFolder(), clock.instant());
@@ -395,7 +395,7 @@ public final class Server implements AutoCloseable {
         parts.started("node shutdown", new NodeShutdown(agent));
         if (config.cluster().sharesImages()) {
             new ImageSharing(
-                            AgentStart.door(config, certificates),
+                            AgentStart.listener(config, certificates),
                             certificates.live(certificates.kubelet(name, folder)),
                             certificates.serverAuthorities(),
                             agent)
@@ -440,7 +440,7 @@ public final class Server implements AutoCloseable {
         return true;
     }
 
-    private void say(String what) {
+    private void logProgress(String what) {
         LOG.atInfo().addKeyValue("afterMillis", afterMillis()).log(what);
     }
 
@@ -457,13 +457,13 @@ public final class Server implements AutoCloseable {
         while (!asked.await(STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
             serverStore().refuseStopped();
             if (serverStore().isToChange()) {
-                startAnew(asked);
+                restart(asked);
             }
         }
     }
 
     /** Restarts all components within this process. Containers keep running. */
-    private void startAnew(CountDownLatch asked) {
+    private void restart(CountDownLatch asked) {
         LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
         Objects.requireNonNull(listener).refuseNew();
         meanwhile = UnavailableApi.open(config);

@@ -33,8 +33,8 @@ record ServerFiles(
         }
         var certificates = ServerCertificates.begin(config.serverFolder().resolve("tls"), clock);
         ServerToken token =
-                TokenFiles.ensure(config.serverFolder(), config.admission().token(), certificates.serverCaPem());
-        TokenFiles.showForAgents(config.serverFolder(), config.admission().agentToken(), token);
+                TokenFiles.ensure(config.serverFolder(), config.tokens().token(), certificates.serverCaPem());
+        TokenFiles.showForAgents(config.serverFolder(), config.tokens().agentToken(), token);
         SecretsEncryption.OnDisk secretsKeys =
                 SecretsEncryption.read(config.serverFolder(), config.cluster().secretsEncryption(), isNewCluster);
         return new ServerFiles(certificates, token, secretsKeys, member, ServingNames.of(config, member));

@@ -51,7 +51,7 @@ record SupervisorStart(ServerConfig config, ServerCertificates certificates, Ins
     }
 
     private JoinTokens tokens(Supplier<String> password) {
-        String agentToken = config.admission().agentToken();
+        String agentToken = config.tokens().agentToken();
         if (agentToken == null) {
             return new JoinTokens(password, password);
         }

@@ -25,7 +25,7 @@ final class AdminKubeconfigFileTest {
     }
 
     @Test
-    void atFirstItIsTheOwnersAlone() throws Exception {
+    void newFileIsReadableOnlyByItsOwner() throws Exception {
         assertThat(modeAfterWriting(null)).isEqualTo("rw-------");
     }
 

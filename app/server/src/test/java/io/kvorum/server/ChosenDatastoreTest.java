@@ -116,7 +116,7 @@ class ChosenDatastoreTest {
     void unknownEndpointIsRejectedWithoutShowingItsPassword() {
         assertThatThrownBy(() -> chosen("--datastore-endpoint=postgras://user:pass@db/k3s"))
                 .isInstanceOf(ConfigurationProblems.class)
-                .hasMessageContaining("--datastore-endpoint names no datastore known here")
+                .hasMessageContaining("--datastore-endpoint: unsupported datastore")
                 .hasMessageNotContaining("pass@");
     }
 

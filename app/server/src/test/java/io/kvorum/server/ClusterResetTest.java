@@ -31,7 +31,7 @@ class ClusterResetTest {
     }
 
     @Test
-    void aClusterInADatabaseServerHasNoMembersToForget() {
+    void databaseServerHasNoMembershipToReset() {
         assertThatThrownBy(() -> reset("--datastore-endpoint=postgres://user:pass@db:5432/k3s"))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("PostgreSQL, which has no membership to reset");

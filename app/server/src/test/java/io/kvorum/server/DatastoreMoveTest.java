@@ -84,7 +84,7 @@ class DatastoreMoveTest {
     }
 
     @Test
-    void theMovedClusterHasEveryKeyUnderItsRevisionAndTheFileIsSetAside() throws InterruptedException {
+    void migrationKeepsKeysAndRevisionsAndRenamesTheFile() throws InterruptedException {
         move(() -> {});
 
         assertThat(file).doesNotExist();
@@ -99,7 +99,7 @@ class DatastoreMoveTest {
     }
 
     @Test
-    void aMoveThatWasCutOffIsDoneAgainAndOneThatWasNotIsNeverRepeated() throws IOException {
+    void onlyAnInterruptedMigrationIsRepeated() throws IOException {
         Path part = folder.resolve("server/db/etcd-restoring/member/state/data");
         Files.createDirectories(part.getParent());
         Files.writeString(part, "half");
@@ -136,7 +136,7 @@ class DatastoreMoveTest {
     }
 
     @Test
-    void aResetWithoutASnapshotKeepsAllThatIsInTheFile() throws InterruptedException {
+    void resetWithoutASnapshotKeepsTheSqliteData() throws InterruptedException {
         reset();
 
         try (EmbeddedStore store = embedded()) {
@@ -189,7 +189,7 @@ class DatastoreMoveTest {
     }
 
     @Test
-    void aMoveThatIsKilledAtAnyStepIsFinishedByTheNextStart() throws Exception {
+    void migrationKilledAtAnyStepIsCompletedByTheNextStart() throws Exception {
         killAtEveryStep(() -> {});
     }
 

@@ -88,7 +88,7 @@ class ExternalDatastoreTest {
         assertThat(third.token()).isEqualTo(first.token());
         assertThatThrownBy(() -> start("fourth", _ -> store, "--token", "wrong"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("another token");
+                .hasMessageContaining("a different token");
     }
 
     @Test
@@ -149,7 +149,7 @@ class ExternalDatastoreTest {
     }
 
     @Test
-    void whatAKilledServerLeftOfASnapshotInTheMakingIsDeleted() throws Exception {
+    void incompleteSnapshotOfAKilledServerIsDeleted() throws Exception {
         Path half = folder.resolve("first/server/db/server/scratch/stream-1.db");
         Files.createDirectories(half.getParent());
         Files.writeString(half, "half a snapshot");
@@ -209,6 +209,6 @@ class ExternalDatastoreTest {
 
         assertThatThrownBy(datastore::refuseStopped)
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("the store does not serve");
+                .hasMessageContaining("the datastore is unavailable");
     }
 }

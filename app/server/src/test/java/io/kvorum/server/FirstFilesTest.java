@@ -41,7 +41,7 @@ class FirstFilesTest {
 
         assertThatThrownBy(() -> TokenFiles.ensure(folder, "two", CA))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("another token");
+                .hasMessageContaining("a different token");
         assertThat(TokenFiles.ensure(folder, "one", CA).hasPassword("one")).isTrue();
     }
 
@@ -98,7 +98,7 @@ class FirstFilesTest {
     }
 
     @Test
-    void aSecondProcessIsKeptOffTheData() throws IOException {
+    void secondProcessCannotLockTheDataDirectory() throws IOException {
         try (DataFolderLock _ = DataFolderLock.take(folder)) {
             assertThatThrownBy(() -> DataFolderLock.take(folder))
                     .isInstanceOfAny(OperatorError.class, java.nio.channels.OverlappingFileLockException.class);

@@ -23,7 +23,7 @@ class LoggingTest {
     }
 
     @Test
-    void aLogFileIsWrittenOnAcrossStarts() throws IOException {
+    void logFileIsAppendedToAcrossRestarts() throws IOException {
         Path file = folder.resolve("log/k3s.log");
         for (int start = 0; start < 2; start++) {
             Logging.start(false, Optional.of(file), false);

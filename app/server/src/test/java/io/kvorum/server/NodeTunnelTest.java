@@ -50,7 +50,7 @@ class NodeTunnelTest {
 
     private final NodeTunnels ofServer = new NodeTunnels(new Random(1));
     private ServerCertificates certificates;
-    private HttpsServer door;
+    private HttpsServer listener;
     private ServerSocket kubelet;
 
     @BeforeEach
@@ -58,11 +58,11 @@ class NodeTunnelTest {
         certificates = ServerCertificates.open(folder.resolve("tls"), InstantSource.system());
         var keys = new ReloadableKeyManager(certificates.apiServing(
                 new ServerCertificates.Names("h1", List.of("kubernetes.default"), List.of(), "kvorum://member/1")));
-        door = new HttpsServer(
+        listener = new HttpsServer(
                 HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)),
                 new Tls(keys, Trust.in(certificates.clientAuthorities()), ClientCertificates.WANTED),
                 supervisor());
-        door.start();
+        listener.start();
         kubelet = new ServerSocket();
         kubelet.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         Thread.ofVirtual().start(this::answerAsKubelet);
@@ -71,7 +71,7 @@ class NodeTunnelTest {
     @AfterEach
     void stop() throws IOException {
         ofServer.close();
-        door.close();
+        listener.close();
         kubelet.close();
     }
 
@@ -118,7 +118,7 @@ class NodeTunnelTest {
                 (InetSocketAddress) kubelet.getLocalSocketAddress(),
                 new Random(2));
         agent.servers(List.of(
-                new ServerAddress("127.0.0.1", door.addresses().getFirst().getPort())));
+                new ServerAddress("127.0.0.1", listener.addresses().getFirst().getPort())));
         return agent;
     }
 
@@ -134,7 +134,7 @@ class NodeTunnelTest {
         }
     }
 
-    private String askThroughDoor(String node) throws IOException {
+    private String requestThroughListener(String node) throws IOException {
         try (Socket caller = new Socket()) {
             caller.connect(
                     new InetSocketAddress("127.0.0.1", ofServer.door(node).orElseThrow()));
@@ -152,7 +152,7 @@ class NodeTunnelTest {
             await(() -> ofServer.door("n1").isPresent());
 
             for (int time = 0; time < 20; time++) {
-                assertThat(askThroughDoor("n1")).isEqualTo("a log");
+                assertThat(requestThroughListener("n1")).isEqualTo("a log");
             }
             assertThat(ofServer.door("n2")).isEmpty();
         }
@@ -168,11 +168,11 @@ class NodeTunnelTest {
 
             agent.servers(List.of(new ServerAddress("127.0.0.1", 1)));
             await(() -> ofServer.door("n1").isEmpty());
-            agent.servers(List.of(
-                    new ServerAddress("127.0.0.1", door.addresses().getFirst().getPort())));
+            agent.servers(List.of(new ServerAddress(
+                    "127.0.0.1", listener.addresses().getFirst().getPort())));
 
             await(() -> ofServer.door("n1").isPresent());
-            assertThat(askThroughDoor("n1")).isEqualTo("a log");
+            assertThat(requestThroughListener("n1")).isEqualTo("a log");
             assertThat(before).isPositive();
         }
     }
@@ -183,7 +183,7 @@ class NodeTunnelTest {
         try (Socket socket = Trust.clientContext(
                         new PinnedServerTrust(certificates.serverAuthorities()), new ReloadableKeyManager(admin))
                 .getSocketFactory()
-                .createSocket("127.0.0.1", door.addresses().getFirst().getPort())) {
+                .createSocket("127.0.0.1", listener.addresses().getFirst().getPort())) {
             socket.getOutputStream().write("""
                             GET /v1-k3s/connect HTTP/1.1\r
                             Host: h1\r

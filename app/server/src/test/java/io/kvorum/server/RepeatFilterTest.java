@@ -38,7 +38,7 @@ class RepeatFilterTest {
     }
 
     @Test
-    void whatIsNotShownAnywayDoesNotSilenceWhatIs() {
+    void disabledMessageDoesNotSuppressAnEnabledOne() {
         Logger library = logger("library.core");
 
         library.info("steps down");
@@ -48,7 +48,7 @@ class RepeatFilterTest {
     }
 
     @Test
-    void othersMayRepeatThemselves() {
+    void otherLoggersAreNotFiltered() {
         Logger ours = logger("io.kvorum");
 
         ours.warn("again");

@@ -17,7 +17,7 @@ class SecondCompilerTest {
 
     /** A thread with the same name stands in for the compiler thread, which a JVM may not have. */
     @Test
-    void theKernelPrefersAllThreadsButTheSecondCompilers()
+    void onlyC2ThreadsGetALowerPriority()
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         var isOver = new CountDownLatch(1);
         var where = new FutureTask<>(SELF::toRealPath);

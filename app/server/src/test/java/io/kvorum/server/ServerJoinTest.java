@@ -49,7 +49,7 @@ class ServerJoinTest {
     private Path newcomer;
 
     private static ServerCertificates certificates;
-    private static HttpsServer door;
+    private static HttpsServer listener;
 
     @BeforeAll
     static void serve() {
@@ -58,8 +58,8 @@ class ServerJoinTest {
         var keys = new ReloadableKeyManager(certificates.apiServing(
                 new ServerCertificates.Names("h1", List.of("kubernetes.default"), List.of(), "kvorum://member/1")));
         var tls = new Tls(keys, Trust.in(certificates.clientAuthorities()), ClientCertificates.WANTED);
-        door = new HttpsServer(HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)), tls, supervisor());
-        door.start();
+        listener = new HttpsServer(HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)), tls, supervisor());
+        listener.start();
     }
 
     private static Supervisor supervisor() {
@@ -83,12 +83,12 @@ class ServerJoinTest {
                         () -> true,
                         host -> {},
                         null),
-                new MemberPages(new NobodyJoins()).routes(),
+                new MemberPages(new NoJoins()).routes(),
                 exchange -> exchange.respond(404, "text/plain", new byte[0]),
                 CLOCK);
     }
 
-    private static final class NobodyJoins implements StoreMembers {
+    private static final class NoJoins implements StoreMembers {
         @Override
         public String clusterId() {
             return "00000000000000aa";
@@ -101,13 +101,13 @@ class ServerJoinTest {
 
         @Override
         public List<StoreMember> join(String nodeName, StoreMember member) {
-            throw new JoinRefused("nobody joins here", true);
+            throw new JoinRefused("joining is not supported", true);
         }
     }
 
     @AfterAll
     static void stop() {
-        door.close();
+        listener.close();
     }
 
     @Test
@@ -135,18 +135,18 @@ class ServerJoinTest {
     void anotherAgentTokenIsNamedAndNotShown() {
         assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "others"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("--agent-token in the cluster is not the one given here");
+                .hasMessageContaining("--agent-token in the cluster is different from this server's");
         assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.52.0.0/16"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("--agent-token in the cluster is set, and none is given here");
+                .hasMessageContaining("--agent-token in the cluster is set, but not on this server");
         assertThat(newcomer.resolve("server/tls")).doesNotExist();
     }
 
     @Test
-    void aTokenOfAnotherClusterIsFoundOutBeforeItIsShown() {
+    void tokenOfAnotherClusterIsDetectedBeforeItIsSent() {
         assertThatThrownBy(() -> prepare("K10" + "ab".repeat(32) + "::server:secret"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("of another cluster");
+                .hasMessageContaining("is not for the cluster");
     }
 
     @Test
@@ -172,8 +172,8 @@ class ServerJoinTest {
         assertThatThrownBy(() ->
                         ServerJoin.prepare(config(newcomer, "--token", "secret").joinSettings()))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("of another cluster")
-                .hasMessageContaining("to begin a new cluster instead, delete " + newcomer.resolve("server/cluster"));
+                .hasMessageContaining("is not for the cluster")
+                .hasMessageContaining("to create a new cluster instead, delete " + newcomer.resolve("server/cluster"));
     }
 
     /** Writes the files of a server that was a member of the cluster. */
@@ -183,11 +183,11 @@ class ServerJoinTest {
         Files.writeString(
                 folder.resolve("cluster"),
                 "00000000000000aa\nhttps://127.0.0.1:%d\n"
-                        .formatted(door.addresses().getFirst().getPort()));
+                        .formatted(listener.addresses().getFirst().getPort()));
     }
 
     private ServerJoin prepare(String token, String... flags) throws InterruptedException {
-        int port = door.addresses().getFirst().getPort();
+        int port = listener.addresses().getFirst().getPort();
         List<String> all = new ArrayList<>(List.of("--server", "https://127.0.0.1:" + port, "--token", token));
         all.addAll(List.of(flags));
         return ServerJoin.prepare(config(newcomer, all.toArray(String[]::new)).joinSettings());

@@ -60,7 +60,7 @@ class StoreOriginTest {
     }
 
     @Test
-    void theNodeIsReadOffAMembersName() {
+    void nodeNameIsParsedFromTheMemberName() {
         assertThat(EngineMembers.nodeOf("edge-1-01020304")).isEqualTo("edge-1");
     }
 

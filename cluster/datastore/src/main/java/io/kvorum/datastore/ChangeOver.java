@@ -48,14 +48,14 @@ public final class ChangeOver {
      *
      * @param dataBytes the size of the SQLite file; etcd may need twice as much because its pages can be half full
      */
-    public Optional<String> obstacle(Instant now, long roomBytes, long dataBytes) {
+    public Optional<String> obstacle(Instant now, long freeBytes, long dataBytes) {
         if (hasFailedLately(now)) {
             return Optional.of(
                     "a recent attempt failed (see the server's log); the next attempt is allowed %d minutes after it"
                             .formatted(PAUSE.toMinutes()));
         }
         long needed = 2 * dataBytes + SPARE_BYTES;
-        return roomBytes < needed
+        return freeBytes < needed
                 ? Optional.of(
                         "not enough free disk space to copy the data, which needs up to %d MiB".formatted(needed >> 20))
                 : Optional.empty();

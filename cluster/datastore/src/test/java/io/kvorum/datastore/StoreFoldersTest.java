@@ -51,7 +51,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void aRestoreCutOffBetweenTheTwoMovesIsFinished() throws IOException {
+    void restoreInterruptedBetweenTheTwoRenamesIsCompleted() throws IOException {
         restored();
         Files.move(db.resolve("etcd"), db.resolve("etcd-old-1770638400"));
 

@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
  * The validated configuration of a server.
  *
  * @param datastore the {@code --datastore-*} flags
- * @param leftOut the names of disabled components
+ * @param disabled the names of disabled components
  * @param localVolumes the directory for local-path volumes
  * @param etcdArguments the values of {@code --etcd-arg}, by key
  */
 public record ServerConfig(
         Path dataDir,
         Listener listener,
-        Admission admission,
+        Tokens tokens,
         Cluster cluster,
         DatastoreFlags datastore,
         AdminKubeconfig kubeconfig,
         ClusterNetwork network,
         NodeSettings node,
         boolean runsAgent,
-        List<String> leftOut,
+        List<String> disabled,
         Path localVolumes,
         HelmJobs helmJobs,
         Map<String, String> apiserverArguments,
@@ -96,12 +96,11 @@ public record ServerConfig(
     }
 
     /** The tokens that nodes join with. Each is null if the server generates it or reads it from its data directory. */
-    public record Admission(
-            @Nullable String token, @Nullable String agentToken) {
+    public record Tokens(@Nullable String token, @Nullable String agentToken) {
         /** Hides both tokens. */
         @Override
         public String toString() {
-            return "Admission[]";
+            return "Tokens[]";
         }
     }
 
@@ -206,7 +205,7 @@ public record ServerConfig(
     }
 
     public ServerConfig {
-        leftOut = List.copyOf(leftOut);
+        disabled = List.copyOf(disabled);
         apiserverArguments = Map.copyOf(apiserverArguments);
         etcdArguments = Map.copyOf(etcdArguments);
         controllerArguments = Map.copyOf(controllerArguments);
@@ -246,16 +245,16 @@ public record ServerConfig(
                 datastore,
                 cluster.isInit(),
                 cluster.joins(),
-                admission.token(),
+                tokens.token(),
                 plane::quotaBytes);
     }
 
     public JoinSettings joinSettings() {
         return new JoinSettings(
-                serverFolder(), cluster.server(), admission.token(), admission.agentToken(), cluster.critical());
+                serverFolder(), cluster.server(), tokens.token(), tokens.agentToken(), cluster.critical());
     }
 
     public Certificates.Settings certificates() {
-        return new Certificates.Settings(dataDir, admission.token(), listener.isStrictAboutNames());
+        return new Certificates.Settings(dataDir, tokens.token(), listener.isStrictAboutNames());
     }
 }

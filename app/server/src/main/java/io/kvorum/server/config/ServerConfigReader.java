@@ -8,12 +8,12 @@ import io.kvorum.model.IpNetwork;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.OptionType.PortRange;
 import io.kvorum.server.config.ServerConfig.AdminKubeconfig;
-import io.kvorum.server.config.ServerConfig.Admission;
 import io.kvorum.server.config.ServerConfig.Cluster;
 import io.kvorum.server.config.ServerConfig.HelmJobs;
 import io.kvorum.server.config.ServerConfig.Listener;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import io.kvorum.server.config.ServerConfig.Recovery;
+import io.kvorum.server.config.ServerConfig.Tokens;
 import io.kvorum.servicelb.AddressPool;
 import io.kvorum.sql.Datastore;
 import io.kvorum.sql.DatastoreFlags;
@@ -81,7 +81,7 @@ public final class ServerConfigReader {
         return new ServerConfig(
                 dataDir,
                 listener(node),
-                new Admission(
+                new Tokens(
                         secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE),
                         secret(ServerOptions.AGENT_TOKEN, ServerOptions.AGENT_TOKEN_FILE)),
                 cluster(network),
@@ -90,7 +90,7 @@ public final class ServerConfigReader {
                 network,
                 node,
                 !settings.isOn(ServerOptions.DISABLE_AGENT),
-                leftOut(),
+                disabled(),
                 localVolumes(dataDir),
                 helmJobs(),
                 apiServerArguments,
@@ -102,7 +102,7 @@ public final class ServerConfigReader {
                 recovery());
     }
 
-    private List<String> leftOut() {
+    private List<String> disabled() {
         List<String> names = new ArrayList<>(settings.list(ServerOptions.DISABLE));
         if (settings.isOn(ServerOptions.DISABLE_CLOUD_CONTROLLER)) {
             names.add("servicelb");
@@ -294,23 +294,24 @@ public final class ServerConfigReader {
     }
 
     private String nodeAddress() {
-        Optional<String> card = settings.find(NodeOptions.FLANNEL_IFACE);
+        Optional<String> interfaceName = settings.find(NodeOptions.FLANNEL_IFACE);
         if (!settings.isSet(NodeOptions.NODE_IP)) {
-            return card.map(this::addressOf).orElseGet(machine.address());
+            return interfaceName.map(this::addressOf).orElseGet(machine.address());
         }
         String address = settings.find(NodeOptions.NODE_IP).orElse("");
-        card.filter(name -> !machine.addressOfInterface().apply(name).equals(Optional.of(address)))
+        interfaceName
+                .filter(name -> !machine.addressOfInterface().apply(name).equals(Optional.of(address)))
                 .ifPresent(name -> settings.warning(
                         "--flannel-iface %s does nothing with --node-ip %s: the pod network uses the interface that has that address"
                                 .formatted(name, address)));
         return address;
     }
 
-    private String addressOf(String card) {
-        return machine.addressOfInterface().apply(card).orElseGet(() -> {
+    private String addressOf(String interfaceName) {
+        return machine.addressOfInterface().apply(interfaceName).orElseGet(() -> {
             settings.problem(
                     "--flannel-iface %s: this host has no such network interface with an IPv4 address; see `ip address`"
-                            .formatted(card));
+                            .formatted(interfaceName));
             return "";
         });
     }

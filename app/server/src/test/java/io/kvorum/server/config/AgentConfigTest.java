@@ -64,7 +64,7 @@ class AgentConfigTest {
     }
 
     @Test
-    void theTokenDoesNotShow() {
+    void toStringHidesTheToken() {
         assertThat(read(List.of("--server", "https://10.0.0.1:6443", "--token", "s3cret"), Map.of())
                         .toString())
                 .doesNotContain("s3cret");

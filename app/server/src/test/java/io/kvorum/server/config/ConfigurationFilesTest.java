@@ -21,14 +21,14 @@ class ConfigurationFilesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"12e4567", "0123", "1_000", "0x1F", "0o17", "1.50", "yes", "True", "2026-12-18", ".inf", "-0"})
-    void aTextStaysAsItIsTyped(String typed) throws IOException {
+    void valueIsKeptAsTyped(String typed) throws IOException {
         write("config.yaml", "token: " + typed + "\ntls-san: [" + typed + "]\n");
         assertThat(settings().find(ServerOptions.TOKEN)).contains(typed);
         assertThat(settings().list(ServerOptions.TLS_SAN)).containsExactly(typed);
     }
 
     @Test
-    void aTextStaysAsItIsTypedInFurtherFilesToo() throws IOException {
+    void valueInADropInFileIsKeptAsTyped() throws IOException {
         Files.createDirectories(folder.resolve("config.yaml.d"));
         write("config.yaml.d/10.yaml", "token: 12e4567\n");
         assertThat(settings().find(ServerOptions.TOKEN)).contains("12e4567");
@@ -36,7 +36,7 @@ class ConfigurationFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "~"})
-    void anEmptyValueIsNotGiven(String nothing) throws IOException {
+    void emptyValueIsUnset(String nothing) throws IOException {
         write("config.yaml", "token: " + nothing + "\n");
         assertThat(settings().find(ServerOptions.TOKEN)).isEmpty();
     }
@@ -72,7 +72,7 @@ class ConfigurationFilesTest {
     }
 
     @Test
-    void keysWhereATextBelongsAreAProblem() throws IOException {
+    void mappingInPlaceOfAStringIsAnError() throws IOException {
         write("config.yaml", "node-label:\n  - rack: 7\ntoken: {a: b}\n");
         assertThatThrownBy(() -> settings().refuseIfProblematic())
                 .hasMessageContaining("node-label must be a string or a list of strings")

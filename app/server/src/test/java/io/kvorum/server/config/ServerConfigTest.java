@@ -63,7 +63,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void virtualAddressesForServicesAreFreeOnes() {
+    void virtualIpPoolMustContainOnlyUnusedAddresses() {
         assertThat(read(List.of("--virtual-ip-pool", "10.0.0.200-10.0.0.210,10.0.1.0/28"), Map.of())
                         .listener()
                         .servicePool()
@@ -88,7 +88,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aFlagBeatsTheFileAndTheFileBeatsAVariable() throws IOException {
+    void flagOverridesTheFileWhichOverridesAVariable() throws IOException {
         write("config.yaml", "node-name: from-file\ndata-dir: /file\ntls-san: [a, b]\n");
 
         ServerConfig config = read(
@@ -98,20 +98,20 @@ class ServerConfigTest {
         assertThat(config.node().name()).isEqualTo("from-flag");
         assertThat(config.dataDir()).isEqualTo(Path.of("/file"));
         assertThat(config.listener().tlsSans()).containsExactly("a", "b");
-        assertThat(config.admission().token()).isEqualTo("s3cret");
+        assertThat(config.tokens().token()).isEqualTo("s3cret");
     }
 
     @Test
-    void aFlagThatTheInstallScriptHidesInAVariableBeatsTheFile() throws IOException {
+    void flagHiddenByTheInstallScriptOverridesTheFile() throws IOException {
         write("config.yaml", "token: from-file\nagent-token: from-file\n");
         Map<String, String> variables = Map.of("K3S_TOKEN", "given", "K3S_AGENT_TOKEN", "variable");
 
-        assertThat(read(List.of(), variables).admission().token()).isEqualTo("from-file");
+        assertThat(read(List.of(), variables).tokens().token()).isEqualTo("from-file");
 
         Map<String, String> installed = new HashMap<>(variables);
         installed.put("KVORUM_HIDDEN_FLAGS", "token,datastore-endpoint");
-        assertThat(read(List.of(), installed).admission().token()).isEqualTo("given");
-        assertThat(read(List.of(), installed).admission().agentToken()).isEqualTo("from-file");
+        assertThat(read(List.of(), installed).tokens().token()).isEqualTo("given");
+        assertThat(read(List.of(), installed).tokens().agentToken()).isEqualTo("from-file");
     }
 
     @Test
@@ -124,7 +124,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aNodeMayHaveAddressesForTheWorldOutside() {
+    void nodeMayHaveExternalAddresses() {
         ServerConfig config = read(List.of("--node-external-ip", "198.51.100.7,2001:db8::7"), Map.of());
 
         assertThat(config.node().address()).isEqualTo("192.0.2.7");
@@ -146,7 +146,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void furtherFilesReplaceValuesAndPlusAppends() throws IOException {
+    void dropInFilesReplaceValuesAndPlusAppends() throws IOException {
         write("config.yaml", "tls-san: [a]\nnode-label: [x=1]\n");
         write("config.yaml.d/10.yaml", "tls-san+: [b]\nnode-label: [y=2]\n");
 
@@ -214,7 +214,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aLabelThatANodeMayNotGiveItselfIsNamed() {
+    void restrictedNodeLabelIsReported() {
         assertThatThrownBy(() -> read(List.of("--node-label", "node-role.kubernetes.io/control=yes"), Map.of()))
                 .isInstanceOf(ConfigurationProblems.class)
                 .hasMessageContaining(
@@ -249,7 +249,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void anArgumentThatDoesNothingIsNotPassedOverInSilence() throws IOException {
+    void ignoredArgumentCausesAWarning() throws IOException {
         write("config.yaml", "kubelet-arg: [max-pods=50, node-status-update-frequency=5s]\nkube-proxy-arg: [v=2]\n");
 
         assertThat(settings(List.of("--kube-apiserver-arg=--feature-gates=A=true"), Map.of())
@@ -283,7 +283,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void leavingOutWhatIsNotHereNeedsNoWarning() {
+    void disablingAnUnknownComponentCausesNoWarning() {
         assertThat(settings(
                                 List.of(
                                         "--disable",
@@ -324,7 +324,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void secretsDoNotShow() {
+    void toStringHidesSecrets() {
         assertThat(read(
                                 List.of("--token", "s3cret", "--etcd-s3", "--etcd-s3-bucket=b"),
                                 Map.of("AWS_ACCESS_KEY_ID", "s3cret", "AWS_SECRET_ACCESS_KEY", "s3cret"))
@@ -394,22 +394,22 @@ class ServerConfigTest {
                         "box",
                         () -> "192.0.2.7",
                         () -> "0123abcd",
-                        card -> Optional.of("10.0.0.7").filter(_ -> card.equals("eth1"))));
+                        interfaceName -> Optional.of("10.0.0.7").filter(_ -> interfaceName.equals("eth1"))));
     }
 
     @Test
-    void anEmptySettingIsNotGiven() throws IOException {
+    void emptyOptionIsUnset() throws IOException {
         Path file = Files.writeString(folder.resolve("empty.yaml"), "token: \"\"\ndata-dir: ''\nkubelet-arg: ['']\n");
 
         ServerConfig config = read(List.of("--config", file.toString(), "--node-name="), Map.of());
 
-        assertThat(config.admission().token()).isNull();
+        assertThat(config.tokens().token()).isNull();
         assertThat(config.dataDir()).isEqualTo(Path.of("/var/lib/rancher/k3s"));
         assertThat(config.node().name()).isEqualTo("box");
     }
 
     @Test
-    void otherSpellingsOfK3sAreKnown() {
+    void k3sAliasesAreAccepted() {
         List<String> flags = List.of(
                 "--kube-controller-arg=node-cidr-mask-size=22",
                 "--kube-cloud-controller-arg=v=2",

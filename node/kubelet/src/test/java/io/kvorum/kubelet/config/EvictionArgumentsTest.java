@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EvictionArgumentsTest {
     @Test
-    void hardThresholdsReplaceAllUsualOnes() {
+    void hardThresholdsReplaceAllDefaults() {
         EvictionSettings settings = evictions(Map.of(
                 "eviction-hard", "memory.available<200Mi,nodefs.available<5%,imagefs.available<0%",
                 "eviction-minimum-reclaim", "nodefs.available=10%"));
@@ -26,7 +26,7 @@ class EvictionArgumentsTest {
     }
 
     @Test
-    void howMuchIsReclaimedStaysWithOtherThresholds() {
+    void minimumReclaimStillAppliesToCustomThresholds() {
         assertThat(evictions(Map.of("eviction-hard", "nodefs.available<1Gi")).thresholds())
                 .containsExactly(
                         Threshold.hard(Signal.NODE_DISK, Amount.of(1L << 30)).reclaiming(Amount.percent(10)));
@@ -66,7 +66,7 @@ class EvictionArgumentsTest {
     }
 
     @Test
-    void whenImagesGoIsUpToTheOperator() {
+    void imageGarbageCollectionIsConfigurable() {
         assertThat(images(Map.of("image-gc-high-threshold", "70", "minimum-image-ttl-duration", "10m")))
                 .isEqualTo(new ImageRules(70, 70, Duration.ofMinutes(10)));
         assertThatThrownBy(() -> images(Map.of("image-gc-high-threshold", "70", "image-gc-low-threshold", "80")))

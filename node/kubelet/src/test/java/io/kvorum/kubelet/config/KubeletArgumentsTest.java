@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class KubeletArgumentsTest {
     @Test
-    void howManyPodsFitAndHowLargeLogsGrowIsUpToTheOperator() {
+    void maxPodsAndLogLimitsAreConfigurable() {
         Limits limits =
                 applied(Map.of("max-pods", "50", "container-log-max-size", "1Mi", "container-log-max-files", "2"));
 
@@ -22,7 +22,7 @@ class KubeletArgumentsTest {
     }
 
     @Test
-    void whatIsReservedForTheSystemIsNotForPods() {
+    void reservedResourcesAreNotAllocatable() {
         Reserved reserved = applied(
                         Map.of("system-reserved", "cpu=250m,memory=256Mi,pid=100", "kube-reserved", "memory=1Gi"))
                 .reserved();
@@ -56,7 +56,7 @@ class KubeletArgumentsTest {
     }
 
     @Test
-    void allowedKernelParametersReplaceTheUsualOnes() {
+    void allowedSysctlsReplaceTheDefaults() {
         Map<String, String> arguments = Map.of("allowed-unsafe-sysctls", "net.core.somaxconn, kernel.msg*,");
 
         assertThat(applied(arguments).security().sysctls().allowedUnsafe())

@@ -35,7 +35,7 @@ class SysctlRulesTest {
     }
 
     @Test
-    void safeParametersAreForEveryPod() {
+    void safeSysctlsAreAllowedForEveryPod() {
         assertAllowed(SysctlRules.usual(), "net.ipv4.tcp_keepalive_time");
         assertAllowed(SysctlRules.usual(), "kernel/shm_rmid_forced");
         assertAllowed(SysctlRules.usual(), "net.ipv4.ip_forward");
