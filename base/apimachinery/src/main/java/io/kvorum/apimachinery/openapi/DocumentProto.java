@@ -1,5 +1,6 @@
 package io.kvorum.apimachinery.openapi;
 
+import io.kvorum.apimachinery.protobuf.ProtoMessage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -2,7 +2,11 @@ package io.kvorum.apimachinery.protobuf;
 
 import java.nio.charset.StandardCharsets;
 
-/** Reads protobuf tags and values from untrusted input. Not thread-safe. */
+/**
+ * Reads protobuf tags and values from untrusted input. Not thread-safe.
+ *
+ * <p>It does not use {@code CodedInputStream}, which cannot report upstream's error messages and truncates lengths to 32 bits.
+ */
 final class WireReader {
     private static final int MAX_GROUPS = 64;
 
@@ -87,7 +91,7 @@ final class WireReader {
         }
     }
 
-    /** Narrows the reader to the message that follows; gives what {@link #leave} wants. */
+    /** Limits the reader to the nested message that follows, and returns the previous limit for {@link #leave}. */
     int enter() {
         int length = length();
         int outer = end;

@@ -3,7 +3,11 @@ package io.kvorum.apimachinery.protobuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes protobuf backwards (value, length, tag), because a message's length precedes its content. Not thread-safe. */
+/**
+ * Writes protobuf backwards (value, length, tag), because a message's length precedes its content. Not thread-safe.
+ *
+ * <p>It does not use {@code CodedOutputStream}, which writes only forwards and so needs an extra pass to compute the lengths.
+ */
 final class WireWriter {
     private static final int FIRST_BYTES = 4 << 10;
 
@@ -19,10 +23,10 @@ final class WireWriter {
         return Arrays.copyOfRange(bytes, start, bytes.length);
     }
 
-    private void make(int room) {
-        if (room > start) {
+    private void ensureCapacity(int needed) {
+        if (needed > start) {
             int size = size();
-            byte[] larger = new byte[Math.max(Math.addExact(size, room), Math.multiplyExact(bytes.length, 2))];
+            byte[] larger = new byte[Math.max(Math.addExact(size, needed), Math.multiplyExact(bytes.length, 2))];
             System.arraycopy(bytes, start, larger, larger.length - size, size);
             start = larger.length - size;
             bytes = larger;
@@ -30,7 +34,7 @@ final class WireWriter {
     }
 
     void raw(byte[] value) {
-        make(value.length);
+        ensureCapacity(value.length);
         start -= value.length;
         System.arraycopy(value, 0, bytes, start, value.length);
     }
@@ -45,7 +49,7 @@ final class WireWriter {
 
     void varint(long value) {
         int length = varintLength(value);
-        make(length);
+        ensureCapacity(length);
         start -= length;
         long left = value;
         for (int i = 0; i < length - 1; i++) {
@@ -65,7 +69,7 @@ final class WireWriter {
     }
 
     void fixedDouble(double value) {
-        make(8);
+        ensureCapacity(8);
         start -= 8;
         long bits = Double.doubleToRawLongBits(value);
         for (int i = 0; i < 8; i++) {
