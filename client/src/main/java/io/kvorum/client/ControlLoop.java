@@ -29,10 +29,6 @@ public final class ControlLoop implements AutoCloseable {
         this.reconciler = reconciler;
     }
 
-    public String name() {
-        return name;
-    }
-
     public void enqueue(ObjectKey key) {
         queue.add(key);
     }

@@ -38,10 +38,6 @@ public final class MetadataWatch implements AutoCloseable {
                 new ListWatch(client, new ListWatch.Source(resource.path(), LIST_TYPES, WATCH_TYPES), new Changes());
     }
 
-    public ApiResource resource() {
-        return resource;
-    }
-
     public MetadataWatch start() {
         watch.start();
         return this;

@@ -131,16 +131,6 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         }
     }
 
-    /** Returns the number of ready keys. */
-    public int depth() {
-        lock.lock();
-        try {
-            return order.size();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     public boolean isClosed() {
         lock.lock();
         try {

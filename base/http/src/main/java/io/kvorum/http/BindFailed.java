@@ -4,15 +4,8 @@ import java.net.InetSocketAddress;
 
 /** A listener cannot bind to its configured address. */
 public final class BindFailed extends RuntimeException {
-    private final InetSocketAddress address;
-
     BindFailed(InetSocketAddress address, Throwable cause) {
         super(text(address, cause), cause);
-        this.address = address;
-    }
-
-    public InetSocketAddress address() {
-        return address;
     }
 
     private static String text(InetSocketAddress address, Throwable cause) {

@@ -50,8 +50,4 @@ public record HttpConfig(
     public HttpConfig withIdleTimeout(Duration timeout) {
         return new HttpConfig(listen, bodyLimitBytes, headerLimitBytes, timeout, maxConnections, compressAboveBytes);
     }
-
-    public HttpConfig withMaxConnections(int connections) {
-        return new HttpConfig(listen, bodyLimitBytes, headerLimitBytes, idleTimeout, connections, compressAboveBytes);
-    }
 }

@@ -128,12 +128,6 @@ public final class CertificateAuthority {
         }
     }
 
-    /** Creates a self-signed certificate, for a listener that serves TLS before it is issued one. */
-    public static Identity selfSigned(String commonName, InstantSource clock) {
-        KeyPair keys = newKeys();
-        return new Identity(keys.getPrivate(), List.of(selfSigned(keys, commonName, clock.instant())));
-    }
-
     /** A new P-256 key pair. */
     public static KeyPair newKeys() {
         try {

@@ -56,11 +56,6 @@ public final class CertificateReport {
         }
     }
 
-    /** Returns the known services in display order. */
-    public static List<String> services() {
-        return List.copyOf(filesOf(Path.of("")).keySet());
-    }
-
     private static Map<String, List<Path>> filesOf(Path data) {
         Path tls = data.resolve("server/tls");
         Path agent = data.resolve("agent");

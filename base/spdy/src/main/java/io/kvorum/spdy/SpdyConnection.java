@@ -4,14 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.spdy.DefaultSpdyDataFrame;
-import io.netty.handler.codec.spdy.DefaultSpdyRstStreamFrame;
 import io.netty.handler.codec.spdy.DefaultSpdySynStreamFrame;
 import io.netty.handler.codec.spdy.SpdyDataFrame;
 import io.netty.handler.codec.spdy.SpdyFrameCodec;
 import io.netty.handler.codec.spdy.SpdyPingFrame;
 import io.netty.handler.codec.spdy.SpdyRstStreamFrame;
 import io.netty.handler.codec.spdy.SpdyStreamFrame;
-import io.netty.handler.codec.spdy.SpdyStreamStatus;
 import io.netty.handler.codec.spdy.SpdySynStreamFrame;
 import io.netty.handler.codec.spdy.SpdyVersion;
 import io.netty.util.ReferenceCountUtil;
@@ -90,10 +88,6 @@ public final class SpdyConnection implements AutoCloseable {
 
     void data(int stream, byte[] bytes, int length, boolean last) throws IOException {
         send(new DefaultSpdyDataFrame(stream, Unpooled.copiedBuffer(bytes, 0, length)).setLast(last));
-    }
-
-    void reset(int stream) throws IOException {
-        send(new DefaultSpdyRstStreamFrame(stream, SpdyStreamStatus.CANCEL));
     }
 
     private void send(Object frame) throws IOException {

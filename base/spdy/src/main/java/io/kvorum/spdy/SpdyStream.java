@@ -30,10 +30,6 @@ public final class SpdyStream {
         connection.data(id, new byte[0], 0, true);
     }
 
-    public void reset() throws IOException {
-        connection.reset(id);
-    }
-
     void received(ByteBuf bytes) {
         if (!bytes.isReadable()) {
             return;

@@ -207,13 +207,4 @@ public final class ObjectCodec {
                         target.kind().kind(),
                         why));
     }
-
-    /** Reads what was stored: JSON that the server wrote itself. */
-    public ObjectNode stored(byte[] bytes) {
-        try {
-            return (ObjectNode) json.read(bytes).root();
-        } catch (Document.Unreadable e) {
-            throw ApiException.internal("a stored object cannot be read: " + e.getMessage());
-        }
-    }
 }

@@ -72,10 +72,6 @@ public final class Selection {
         return labels.isEverything() && fields.isEverything();
     }
 
-    public LabelSelector labels() {
-        return labels;
-    }
-
     public FieldSelector fields() {
         return fields;
     }

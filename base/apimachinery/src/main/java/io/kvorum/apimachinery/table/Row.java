@@ -71,10 +71,6 @@ public final class Row {
         return HumanDuration.since(timestamp, now);
     }
 
-    public Instant now() {
-        return now;
-    }
-
     public boolean isBeingDeleted() {
         return Tree.has(object, "metadata", "deletionTimestamp");
     }

@@ -102,13 +102,6 @@ public final class Problems {
         add("FieldValueNotSupported", "Unsupported value: " + quoted(value), "supported values: " + list, at);
     }
 
-    /** Reports any other value, including an empty one, as unsupported. */
-    public void oneOf(Place at, String value, List<String> supported) {
-        if (!supported.contains(value)) {
-            unsupported(at, value, supported);
-        }
-    }
-
     public void duplicate(Place at, String value) {
         add("FieldValueDuplicate", "Duplicate value: " + quoted(value), "", at);
     }
@@ -187,12 +180,6 @@ public final class Problems {
         String rest = path.substring(slash + 1);
         if (!URL_PATH.matcher(rest).matches()) {
             invalid(at, rest, "Invalid path (regex used for validation is '" + URL_PATH + "')");
-        }
-    }
-
-    public void port(Place at, long port) {
-        if (port < 1 || port > 65_535) {
-            invalid(at, port, PORT_RANGE);
         }
     }
 }

@@ -65,11 +65,6 @@ public final class SelectorRules {
         terms.items().forEach(term -> nodes(term, true));
     }
 
-    /** Validates a required {@code NodeSelectorTerm}. */
-    public static void nodes(JsonNode term, Place at, Problems problems) {
-        nodes(Field.of(term, at, problems), true);
-    }
-
     /** Validates a preferred {@code NodeSelectorTerm}, whose values need not be label values. */
     public static void preferredNodes(JsonNode term, Place at, Problems problems) {
         nodes(Field.of(term, at, problems), false);

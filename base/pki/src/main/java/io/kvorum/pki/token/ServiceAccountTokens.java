@@ -51,10 +51,6 @@ public final class ServiceAccountTokens {
         this.ids = ids;
     }
 
-    public String issuer() {
-        return issuer;
-    }
-
     public Issued issue(TokenGrant grant) {
         String id = ids.get();
         Instant now = Instant.ofEpochSecond(clock.instant().getEpochSecond());

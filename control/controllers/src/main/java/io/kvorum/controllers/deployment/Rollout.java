@@ -17,10 +17,6 @@ final class Rollout {
     /** The new replica counts by ReplicaSet name, in the order to apply them; unchanged ones are absent. */
     record Plan(Map<String, Integer> replicas) {
         static final Plan NOTHING = new Plan(Map.of());
-
-        boolean isEmpty() {
-            return replicas.isEmpty();
-        }
     }
 
     private Rollout() {}

@@ -88,8 +88,4 @@ record Backend(Pod pod, List<Port> ports) {
         reference.setUid(pod.getMetadata().getUid());
         return reference;
     }
-
-    static boolean isServing(Pod pod) {
-        return PodState.isReady(pod);
-    }
 }
