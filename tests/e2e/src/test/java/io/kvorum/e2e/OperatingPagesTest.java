@@ -152,8 +152,8 @@ final class OperatingPagesTest {
                                 + commands.text("sh install.sh server --cluster-init")))
                 .contains("nothing changed");
         assertThat(commands.run("h1", "k3s check-config")).doesNotContain("missing");
-        assertThat(commands.run("h1", "k3s server --help")).contains("--cluster-init", "does nothing");
-        assertThat(commands.run("h1", "k3s agent --help")).contains("--server", "does nothing");
+        assertThat(commands.run("h1", "k3s server --help")).contains("--cluster-init", "but ignored");
+        assertThat(commands.run("h1", "k3s agent --help")).contains("--server", "but ignored");
         assertThat(commands.run("h1", "kubectl get nodes")).contains("h1", "h2", "h3");
     }
 

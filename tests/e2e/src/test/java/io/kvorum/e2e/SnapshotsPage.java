@@ -30,7 +30,7 @@ final class SnapshotsPage {
         assertThat(commands.run("h1", "k3s etcd-snapshot list")).contains(earlier, saved);
         assertThat(commands.run("h1", "kubectl get etcdsnapshotfiles")).contains(saved);
         assertThat(commands.run("h1", "k3s etcd-snapshot verify NAME", "NAME", saved))
-                .contains("is whole");
+                .contains("is intact");
         assertThat(commands.run("h1", "k3s etcd-snapshot show NAME", "NAME", saved))
                 .containsPattern("configmaps +\\d+");
         Shell.Outcome difference = machines.tryRoot(
