@@ -15,7 +15,6 @@ import tools.jackson.databind.JsonNode;
 public final class Problems {
     public static final String IMMUTABLE = "field is immutable";
     public static final String NOT_NEGATIVE = "must be greater than or equal to 0";
-    public static final String PORT_RANGE = "must be between 1 and 65535, inclusive";
 
     private static final Pattern URL_PATH = Pattern.compile("[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+");
     private static final Pattern POSITION = Pattern.compile("\\[\\d+]");
