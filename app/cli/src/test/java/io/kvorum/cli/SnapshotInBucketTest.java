@@ -115,7 +115,7 @@ class SnapshotInBucketTest {
         Said verified = run("verify", "--etcd-s3", "on-demand-h1");
 
         assertThat(verified.exitCode()).describedAs(verified.err()).isZero();
-        assertThat(verified.err()).contains("means " + NEW);
+        assertThat(verified.err()).contains("resolves to " + NEW);
         assertThat(verified.out())
                 .contains(NEW + " is intact.", "s3://backups/edge/site-01/" + NEW)
                 .containsPattern("configmaps +2");
