@@ -102,7 +102,7 @@ class SqliteFaultsTest implements StoreCalls {
                     }
                 })
                 .isInstanceOf(StoreException.DiskFull.class)
-                .hasMessageContaining("free space");
+                .hasMessageContaining("free some space");
         assertThat(written).isNotEmpty();
         assertThat(keys("k")).isEqualTo(written);
 

@@ -49,7 +49,7 @@ class FrameMarshallerTest {
         for (int length : new int[] {0, 8, 9 + 2, whole.length - 1}) {
             assertThatThrownBy(() -> marshaller.parse(new ByteArrayInputStream(whole, 0, length)))
                     .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("cannot be read");
+                    .hasMessageContaining("malformed frame");
         }
     }
 }

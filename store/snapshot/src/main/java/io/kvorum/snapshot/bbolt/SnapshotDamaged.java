@@ -9,7 +9,6 @@ public final class SnapshotDamaged extends RuntimeException {
     private final transient Path file;
     private final long fromByte;
     private final long toByte;
-    private final String what;
 
     /** @param toByte the first byte after the damaged range */
     public SnapshotDamaged(Path file, long fromByte, long toByte, String what) {
@@ -18,7 +17,6 @@ public final class SnapshotDamaged extends RuntimeException {
         this.file = file;
         this.fromByte = fromByte;
         this.toByte = toByte;
-        this.what = what;
     }
 
     public Path file() {
@@ -31,9 +29,5 @@ public final class SnapshotDamaged extends RuntimeException {
 
     public long toByte() {
         return toByte;
-    }
-
-    public String what() {
-        return what;
     }
 }
