@@ -43,7 +43,7 @@ public final class Informer<T extends HasMetadata> {
 
     private boolean isStarted;
 
-    Informer(KubernetesClient client, Class<T> kind, Scope scope) {
+    Informer(KubernetesClient client, Class<T> kind, InformerScope scope) {
         this.kind = kind;
         ApiResource resource = ApiResource.of(kind);
         String path = scope.namespace()
@@ -144,7 +144,7 @@ public final class Informer<T extends HasMetadata> {
 
     /** Applies what the watch reports. */
     private final class Changes implements ListWatch.Sink {
-        private final Slimming slimming = new Slimming();
+        private final InformerTransform slimming = new InformerTransform();
         private @Nullable Set<ObjectKey> unlisted;
 
         @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Provides one shared informer per kind and scope. Request all informers before calling {@link #start}. Thread-safe. */
 public final class Informers implements AutoCloseable {
-    private record Key(Class<?> kind, Scope scope) {}
+    private record Key(Class<?> kind, InformerScope scope) {}
 
     private final KubernetesClient client;
     private final Map<Key, Informer<?>> informers = new LinkedHashMap<>();
@@ -24,11 +24,11 @@ public final class Informers implements AutoCloseable {
     }
 
     public <T extends HasMetadata> Informer<T> of(Class<T> kind) {
-        return of(kind, Scope.ALL);
+        return of(kind, InformerScope.ALL);
     }
 
     @SuppressWarnings("unchecked") // the map's key names the kind of its value
-    public synchronized <T extends HasMetadata> Informer<T> of(Class<T> kind, Scope scope) {
+    public synchronized <T extends HasMetadata> Informer<T> of(Class<T> kind, InformerScope scope) {
         return (Informer<T>)
                 informers.computeIfAbsent(new Key(kind, scope), key -> new Informer<>(client, kind, scope));
     }

@@ -151,7 +151,7 @@ final class ListWatch implements AutoCloseable {
         try (InputStream body = open(query, source.watchTypes())) {
             CompletableFuture<Boolean> timeout = abortAfter(GRACE.plusSeconds(seconds), body);
             try {
-                Lines lines = new Lines(body);
+                LineReader lines = new LineReader(body);
                 while (resourceVersion != null) {
                     byte[] line = lines.next();
                     if (line == null || isClosed) {

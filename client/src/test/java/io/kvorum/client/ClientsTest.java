@@ -127,7 +127,7 @@ class ClientsTest {
         api.create(configMap("a", "1"));
         api.create(configMap("b", "1"));
         try (Informers informers = new Informers(client)) {
-            Informer<ConfigMap> maps = informers.of(ConfigMap.class, Scope.field("metadata.name", "b"));
+            Informer<ConfigMap> maps = informers.of(ConfigMap.class, InformerScope.field("metadata.name", "b"));
             informers.start(Duration.ofSeconds(10));
             assertThat(maps.all())
                     .extracting(map -> map.getMetadata().getName())

@@ -17,7 +17,7 @@ final class EntryPoint {
     /** Serves the probes and the dashboard. */
     static final String INTERNAL = "traefik";
 
-    private static final ObjectNode DEFAULTS = Trees.ofYaml("""
+    private static final ObjectNode DEFAULTS = JsonTrees.ofYaml("""
             traefik: {port: 8080, exposedPort: 8080}
             metrics: {port: 9100, exposedPort: 9100}
             web: {port: 8000, exposedPort: 80, expose: {default: true}}

@@ -33,7 +33,7 @@ public final class HelmChartConfig extends GenericKubernetesResource implements 
         JsonNode spec = Json.of(this).path("spec");
         ObjectNode values =
                 parse("spec.valuesContent", spec.path("valuesContent").asString(""));
-        Trees.merge(values, spec.path("values"));
+        JsonTrees.merge(values, spec.path("values"));
         for (JsonNode reference : spec.path("valuesSecrets")) {
             String name = reference.path("name").asString("");
             Map<String, String> data = Manifest.isName(name)
@@ -45,7 +45,7 @@ public final class HelmChartConfig extends GenericKubernetesResource implements 
                 String source = "key %s of the Secret %s".formatted(key.asString(), name);
                 String encoded = data.get(key.asString());
                 if (encoded != null) {
-                    Trees.merge(
+                    JsonTrees.merge(
                             values,
                             parse(source, new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8)));
                 } else if (!reference.path("ignoreUpdates").asBoolean(false)) {
@@ -62,7 +62,7 @@ public final class HelmChartConfig extends GenericKubernetesResource implements 
 
     private static ObjectNode parse(String source, String text) {
         try {
-            return Trees.ofYaml(text);
+            return JsonTrees.ofYaml(text);
         } catch (RuntimeException e) { // the parser's message may quote a secret
             throw new InvalidValues(source + " is not a YAML map");
         }

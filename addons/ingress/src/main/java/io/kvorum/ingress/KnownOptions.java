@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /** The command-line options of the packaged Traefik, which exits when it is given any other. Immutable. */
 final class KnownOptions {
-    private static final List<Pattern> PATTERNS = Trees.resource("options.txt")
+    private static final List<Pattern> PATTERNS = JsonTrees.resource("options.txt")
             .lines()
             .filter(line -> !line.startsWith("#"))
             .map(KnownOptions::pattern)

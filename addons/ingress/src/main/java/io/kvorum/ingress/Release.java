@@ -25,7 +25,7 @@ record Release(List<Manifest> manifests, List<String> unsupported, boolean hasGa
     }
 
     /** @throws InvalidValues if a value has the wrong type */
-    static Release of(AcceptedValues accepted, Site site) {
+    static Release of(AcceptedValues accepted, ClusterState site) {
         var values = new Values(accepted.effective());
         List<EntryPoint> entryPoints = EntryPoint.all(values.at("ports"));
         var configuration = new InstallConfiguration(values, entryPoints, accepted.isUpgraded());
@@ -34,7 +34,7 @@ record Release(List<Manifest> manifests, List<String> unsupported, boolean hasGa
         boolean isBalanced =
                 site.hasServiceLb() && service.filter(Services::isBalanced).isPresent();
 
-        List<Manifest> manifests = new ArrayList<>(Access.of(values, configuration.hasGatewayApi()));
+        List<Manifest> manifests = new ArrayList<>(TraefikRbac.of(values, configuration.hasGatewayApi()));
         manifests.addAll(Routing.of(values, configuration, site));
         claim(values.at("persistence")).ifPresent(manifests::add);
         Manifest workload = new Workload(values, entryPoints, configuration, placement).build(site, isBalanced);

@@ -21,7 +21,7 @@ final class Routing {
         this.values = values;
     }
 
-    static List<Manifest> of(Values values, InstallConfiguration configuration, Site site) {
+    static List<Manifest> of(Values values, InstallConfiguration configuration, ClusterState site) {
         var routing = new Routing(values);
         routing.addIngressClass(values.at("ingressClass"), !site.hasOtherIngressClass());
         if (!configuration.hasOwnFileProvider()) {
@@ -110,7 +110,7 @@ final class Routing {
         for (Values each : values.at(section).children()) {
             if (!each.peek().isNull()) {
                 Manifest manifest = add(TRAEFIK_API, kind, each.key()).describedBy(each);
-                manifest.spec().setAll(Trees.withoutNulls(each.map()).remove(List.of("labels", "annotations")));
+                manifest.spec().setAll(JsonTrees.withoutNulls(each.map()).remove(List.of("labels", "annotations")));
             }
         }
     }

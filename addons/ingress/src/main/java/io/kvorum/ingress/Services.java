@@ -24,7 +24,7 @@ final class Services {
         ArrayNode ports = spec.putArray("ports");
         entryPoints.forEach(entryPoint -> ports.addAll(entryPoint.servicePorts()));
         SPEC_FIELDS.forEach(key -> service.at(key).copyTo(spec));
-        Trees.withoutNulls(Trees.merge(spec, service.at("spec").map()));
+        JsonTrees.withoutNulls(JsonTrees.merge(spec, service.at("spec").map()));
         if (spec.path("type").asString("").equals("ClusterIP")) {
             spec.remove("externalTrafficPolicy");
         } else if (isLocal && !spec.has("externalTrafficPolicy")) {

@@ -9,13 +9,13 @@ import io.kvorum.client.ApiResource;
 import io.kvorum.client.ControlLoop;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
+import io.kvorum.client.InformerScope;
 import io.kvorum.client.Informers;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.client.Scope;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -55,8 +55,8 @@ public final class TraefikController implements AutoCloseable {
     private final boolean hasServiceLb;
     private final Installation installation;
     private final NginxUpgrade upgrade;
-    private final Definitions traefikKinds;
-    private final Definitions gatewayKinds;
+    private final CrdInstaller traefikKinds;
+    private final CrdInstaller gatewayKinds;
     private final Informer<Node> nodes;
     private final Informer<Pod> pods;
     /** Apart from the informers that controllers wait for, because the Helm controller and its kinds may be disabled. */
@@ -74,8 +74,8 @@ public final class TraefikController implements AutoCloseable {
         this.hasServiceLb = hasServiceLb;
         this.installation = new Installation(api);
         this.upgrade = new NginxUpgrade(api, System::nanoTime);
-        this.traefikKinds = Definitions.ofTraefik(api);
-        this.gatewayKinds = Definitions.ofGatewayApi(api);
+        this.traefikKinds = CrdInstaller.ofTraefik(api);
+        this.gatewayKinds = CrdInstaller.ofGatewayApi(api);
         this.events = new EventRecorder(api, "traefik-controller", host, clock);
         this.review = new ValuesReview(api, installation, gatewayKinds, events);
         this.loop = new ControlLoop(NAME, 1, key -> key.equals(NODES) ? nodesChanged() : reconcile());
@@ -90,7 +90,7 @@ public final class TraefikController implements AutoCloseable {
                         enqueueIf(before != null && isTraefik(before) && (after == null || !PodState.isActive(after))));
         this.optionalInformers = new Informers(client);
         optionalInformers
-                .of(HelmChartConfig.class, Scope.namespace(Names.NAMESPACE))
+                .of(HelmChartConfig.class, InformerScope.namespace(Names.NAMESPACE))
                 .onChange((before, after) -> enqueueIf(true));
     }
 
@@ -108,7 +108,7 @@ public final class TraefikController implements AutoCloseable {
             if (upgrade.isPending()) {
                 upgrade.removeNginx();
             }
-            Definitions.ofTraefik(api).release();
+            CrdInstaller.ofTraefik(api).release();
             return Result.done();
         });
         loop.start();
@@ -166,7 +166,7 @@ public final class TraefikController implements AutoCloseable {
             return Result.again(UNTIL_SERVED);
         }
         Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
-        Site site = site();
+        ClusterState site = site();
         pauseEndNanos = System.nanoTime()
                 + PAUSE_PER_NODE.toNanos() * Math.min(site.nodes().size(), MOST_PAUSE_NODES);
         try {
@@ -196,7 +196,7 @@ public final class TraefikController implements AutoCloseable {
         }
     }
 
-    private Site site() {
+    private ClusterState site() {
         Set<String> nodesWithPod = pods.inNamespace(Names.NAMESPACE).stream()
                 .filter(pod -> isTraefik(pod) && PodState.isActive(pod) && PodState.isScheduled(pod))
                 .map(pod -> pod.getSpec().getNodeName())
@@ -204,7 +204,7 @@ public final class TraefikController implements AutoCloseable {
         boolean hasOtherClass = api.findAt(ApiResource.of(IngressClass.class).path()).stream()
                 .flatMap(list -> list.path("items").valueStream())
                 .anyMatch(each -> !Names.isOwned(each));
-        return new Site(nodes.all(), nodesWithPod, hasOtherClass, hasServiceLb);
+        return new ClusterState(nodes.all(), nodesWithPod, hasOtherClass, hasServiceLb);
     }
 
     private void install(ValuesReview.Choice choice, boolean isUpgrading) {

@@ -100,7 +100,7 @@ final class Values {
     /** A map for labels and annotations, in which YAML's numbers and booleans become strings. */
     ObjectNode strings() {
         ObjectNode strings = Json.object();
-        Trees.withoutNulls(map())
+        JsonTrees.withoutNulls(map())
                 .properties()
                 .forEach(field -> strings.put(
                         field.getKey(),

@@ -17,12 +17,12 @@ final class ValuesReview {
 
     private final ObjectApi api;
     private final Installation installation;
-    private final Definitions gatewayKinds;
+    private final CrdInstaller gatewayKinds;
     private final EventRecorder events;
     /** The last warning, with the resourceVersion of the object that it is about. */
     private String reported = "";
 
-    ValuesReview(ObjectApi api, Installation installation, Definitions gatewayKinds, EventRecorder events) {
+    ValuesReview(ObjectApi api, Installation installation, CrdInstaller gatewayKinds, EventRecorder events) {
         this.api = api;
         this.installation = installation;
         this.gatewayKinds = gatewayKinds;
@@ -31,13 +31,13 @@ final class ValuesReview {
 
     /** Values and the objects that they describe. */
     record Choice(AcceptedValues values, Release release) {
-        static Choice of(AcceptedValues values, Site site) {
+        static Choice of(AcceptedValues values, ClusterState site) {
             return new Choice(values, Release.of(values, site));
         }
     }
 
     /** Returns the configured values if they can be applied, or else the previous ones. Without either, Traefik is not installed. */
-    Optional<Choice> choose(Optional<HelmChartConfig> config, Site site, boolean isUpgrading) {
+    Optional<Choice> choose(Optional<HelmChartConfig> config, ClusterState site, boolean isUpgrading) {
         Optional<AcceptedValues> previous = installation.acceptedValues();
         if (config.isEmpty() && previous.isPresent() && !isConfigurationServed()) {
             return previous.map(values -> Choice.of(values, site));
@@ -81,7 +81,7 @@ final class ValuesReview {
                 .isPresent();
     }
 
-    private Optional<Choice> ifValid(AcceptedValues values, Site site) {
+    private Optional<Choice> ifValid(AcceptedValues values, ClusterState site) {
         try {
             Choice choice = Choice.of(values, site);
             validate(choice.release(), values);

@@ -20,7 +20,7 @@ final class Workload {
     /** Served by an IngressRoute, so it responds only after Traefik has read its custom resources. */
     static final String STARTUP_PATH = "/started";
 
-    private static final ObjectNode DEFAULTS = Trees.ofYaml("""
+    private static final ObjectNode DEFAULTS = JsonTrees.ofYaml("""
             podSecurityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
             securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
             startupProbe: {initialDelaySeconds: 2, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600}
@@ -76,7 +76,7 @@ final class Workload {
     }
 
     /** @param isBalanced see {@link EntryPoint#containerPorts} */
-    Manifest build(Site site, boolean isBalanced) {
+    Manifest build(ClusterState site, boolean isBalanced) {
         buildContainer(isBalanced);
         buildVolumes();
         buildPod();
@@ -146,8 +146,8 @@ final class Workload {
     }
 
     private ObjectNode withDefaults(String key) {
-        return Trees.withoutNulls(
-                Trees.merge(defaults.withObjectProperty(key), values.at(key).map()));
+        return JsonTrees.withoutNulls(
+                JsonTrees.merge(defaults.withObjectProperty(key), values.at(key).map()));
     }
 
     /** By default there is no emptyDir, for which kubectl drain would need a further flag. */
@@ -209,7 +209,7 @@ final class Workload {
     }
 
     private void buildPod() {
-        podSpec.put("serviceAccountName", Access.serviceAccount(values))
+        podSpec.put("serviceAccountName", TraefikRbac.serviceAccount(values))
                 .put("priorityClassName", values.at("priorityClassName").text("system-cluster-critical"))
                 .put("enableServiceLinks", false)
                 .put("terminationGracePeriodSeconds", 60)
@@ -252,6 +252,6 @@ final class Workload {
         usual.putObject("rollingUpdate")
                 .put("maxSurge", usesHostPorts ? 0 : 1)
                 .put("maxUnavailable", usesHostPorts ? 1 : 0);
-        return Trees.withoutNulls(Trees.merge(usual, strategy));
+        return JsonTrees.withoutNulls(JsonTrees.merge(usual, strategy));
     }
 }

@@ -18,14 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class ReleaseTest {
-    private static final Site SITE = new Site(List.of(node("a", "{}"), node("b", "{}")), Set.of(), false, true);
+    private static final ClusterState SITE =
+            new ClusterState(List.of(node("a", "{}"), node("b", "{}")), Set.of(), false, true);
 
     private static Node node(String name, String spec) {
         return Json.read("metadata: {name: %s, labels: {name: %s}}\nspec: %s".formatted(name, name, spec), Node.class);
     }
 
     private static Release release(String values) {
-        return Release.of(new AcceptedValues(Trees.ofYaml(values), false, false), SITE);
+        return Release.of(new AcceptedValues(JsonTrees.ofYaml(values), false, false), SITE);
     }
 
     private static JsonNode object(Release release, String title) {
@@ -80,7 +81,8 @@ class ReleaseTest {
                 node("server", "{taints: [{key: CriticalAddonsOnly, effect: NoExecute}]}"));
 
         assertThat(replicas(Release.of(
-                        new AcceptedValues(Json.object(), false, false), new Site(nodes, Set.of("with"), false, true))))
+                        new AcceptedValues(Json.object(), false, false),
+                        new ClusterState(nodes, Set.of("with"), false, true))))
                 .isEqualTo(2);
     }
 
@@ -184,12 +186,12 @@ class ReleaseTest {
 
     @Test
     void anUpgradeKeepsPlacementUntilTheValuesChange() {
-        var upgraded = new AcceptedValues(Trees.ofYaml("deployment: {replicas: 1}"), true, true);
+        var upgraded = new AcceptedValues(JsonTrees.ofYaml("deployment: {replicas: 1}"), true, true);
         AcceptedValues stored =
                 AcceptedValues.ofJson(Json.parse(upgraded.toJson().toString()));
 
-        Release same = Release.of(stored.changedTo(Trees.ofYaml("deployment: {replicas: 1}")), SITE);
-        Release changed = Release.of(stored.changedTo(Trees.ofYaml("deployment: {replicas: 3}")), SITE);
+        Release same = Release.of(stored.changedTo(JsonTrees.ofYaml("deployment: {replicas: 1}")), SITE);
+        Release changed = Release.of(stored.changedTo(JsonTrees.ofYaml("deployment: {replicas: 3}")), SITE);
 
         assertThat(trafficPolicy(same)).isEqualTo("Local");
         assertThat(replicas(changed)).isEqualTo(3);
@@ -210,8 +212,9 @@ class ReleaseTest {
         List<String> examples = Pattern.compile("(?s)```yaml\\n(.*?)```")
                 .matcher(Files.readString(Path.of("../../docs/operating/ingress.md")))
                 .results()
-                .map(fence ->
-                        Trees.ofYaml(fence.group(1)).at("/spec/valuesContent").asString(fence.group(1)))
+                .map(fence -> JsonTrees.ofYaml(fence.group(1))
+                        .at("/spec/valuesContent")
+                        .asString(fence.group(1)))
                 .toList();
 
         assertThat(examples)

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The upgrade from nginx, against an in-memory API that accepts every dry run. */
 @Timeout(60)
 class UpgradeTest {
-    private static final Site SITE = new Site(List.of(), Set.of(), false, true);
+    private static final ClusterState SITE = new ClusterState(List.of(), Set.of(), false, true);
 
     private final MemoryApi server = new MemoryApi(InstantSource.system());
 
@@ -63,7 +63,7 @@ class UpgradeTest {
                 metadata: {name: traefik, namespace: kube-system, resourceVersion: "1"}
                 spec: %s
                 """.formatted(spec), HelmChartConfig.class);
-        return new ValuesReview(api, new Installation(api), Definitions.ofGatewayApi(api), events)
+        return new ValuesReview(api, new Installation(api), CrdInstaller.ofGatewayApi(api), events)
                 .choose(Optional.of(config), SITE, true);
     }
 

@@ -55,7 +55,7 @@ final class HelperPods {
     }
 
     /** The directory that a script runs for. */
-    record Target(String volume, String node, Place place, long bytes, boolean isOnShare) {}
+    record Target(String volume, String node, VolumeDirectory place, long bytes, boolean isOnShare) {}
 
     private final ObjectApi api;
 

@@ -39,26 +39,26 @@ public final class LocalStorage implements AutoCloseable {
     public LocalStorage(KubernetesClient client, Informers informers, String folder, String host, InstantSource clock) {
         var api = new ObjectApi(client);
         var paths = new StoragePaths(api, folder);
-        var folders = new NodeFolders(client, paths);
+        var folders = new NodeDirectories(client, paths);
         events = new EventRecorder(api, LocalPathClass.PROVISIONER, host, clock);
-        var maker = new VolumeMaker(api, informers, paths, folders, events);
-        var remover = new VolumeRemover(api, informers, folders, events, clock);
+        var maker = new VolumeProvisioner(api, informers, paths, folders, events);
+        var remover = new VolumeDeleter(api, informers, folders, events, clock);
         makers = new ControlLoop("local-path-provisioner", WORKERS, maker::make);
         removers = new ControlLoop("local-path-remover", WORKERS, remover::remove);
-        growers = new ControlLoop("local-path-resizer", 1, new VolumeGrower(api, informers, folders, events)::grow);
+        growers = new ControlLoop("local-path-resizer", 1, new VolumeResizer(api, informers, folders, events)::grow);
         firstObjects = new ControlLoop("local-path-objects", 1, key -> {
-            new FirstObjects(api, paths).settle();
+            new LocalStorageSetup(api, paths).settle();
             return Result.done();
         });
         informers.of(PersistentVolumeClaim.class).onChange((before, after) -> {
-            if (after != null && VolumeMaker.isAsked(after)) {
+            if (after != null && VolumeProvisioner.isAsked(after)) {
                 makers.enqueue(ObjectKey.of(after));
             } else if (after != null && VolumeMatch.wantsToGrow(after)) {
                 growers.enqueue(ObjectKey.of(after));
             }
         });
         informers.of(PersistentVolume.class).onChange((before, after) -> {
-            if (after != null && VolumeRemover.concerns(after, before == null)) {
+            if (after != null && VolumeDeleter.concerns(after, before == null)) {
                 removers.enqueue(ObjectKey.of(after));
             }
         });
@@ -70,7 +70,7 @@ public final class LocalStorage implements AutoCloseable {
         return api.find(StorageClass.class, ObjectKey.ofCluster(LocalPathClass.NAME))
                         .isPresent()
                 && api.find(ConfigMap.class, StoragePaths.CONFIG).isPresent()
-                && api.find(Deployment.class, FirstObjects.DEPLOYMENT).isEmpty();
+                && api.find(Deployment.class, LocalStorageSetup.DEPLOYMENT).isEmpty();
     }
 
     public void start() {

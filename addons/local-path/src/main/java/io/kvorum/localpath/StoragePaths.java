@@ -79,15 +79,16 @@ final class StoragePaths {
      *
      * @throws IllegalStateException if its directory is not named after the volume and is outside all storage paths
      */
-    Place placeOf(String path) {
+    VolumeDirectory placeOf(String path) {
         int slash = path.lastIndexOf('/');
-        Place itself = new Place(slash == 0 ? "/" : path.substring(0, slash), path.substring(slash + 1));
+        VolumeDirectory itself =
+                new VolumeDirectory(slash == 0 ? "/" : path.substring(0, slash), path.substring(slash + 1));
         return itself.isNamedAfterVolume()
                 ? itself
                 : Stream.concat(Stream.of(preset), folders(config()))
                         .filter(root -> path.startsWith(root + "/"))
                         .max(Comparator.comparingInt(String::length))
-                        .map(root -> new Place(root, path.substring(root.length() + 1)))
+                        .map(root -> new VolumeDirectory(root, path.substring(root.length() + 1)))
                         .orElseThrow(() -> new IllegalStateException(
                                 "%s is outside the storage paths; add its path to the ConfigMap %s again, or delete it manually"
                                         .formatted(path, CONFIG)));

@@ -74,7 +74,7 @@ class K3sProvisionerTest {
 
     /** Runs the leader's startup step. */
     private void settle() {
-        new FirstObjects(api, new StoragePaths(api, "/data/volumes")).settle();
+        new LocalStorageSetup(api, new StoragePaths(api, "/data/volumes")).settle();
     }
 
     /** The names of all Deployments. */

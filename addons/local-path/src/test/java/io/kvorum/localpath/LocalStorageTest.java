@@ -107,7 +107,7 @@ class LocalStorageTest {
                 .withNewMetadata()
                 .withName("pvc-back")
                 .addToAnnotations("pv.kubernetes.io/provisioned-by", "rancher.io/local-path")
-                .addToFinalizers(VolumeRemover.FINALIZER)
+                .addToFinalizers(VolumeDeleter.FINALIZER)
                 .endMetadata()
                 .withNewSpec()
                 .withPersistentVolumeReclaimPolicy("Delete")
@@ -193,7 +193,7 @@ class LocalStorageTest {
                         .orElseThrow()
                         .getMetadata()
                         .getFinalizers())
-                .contains(VolumeRemover.FINALIZER));
+                .contains(VolumeDeleter.FINALIZER));
 
         cluster.release(old);
 

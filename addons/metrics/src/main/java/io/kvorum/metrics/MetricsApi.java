@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.StreamedGet;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
-import io.kvorum.metrics.NodeReadings.Measured;
+import io.kvorum.metrics.NodeSamples.Measured;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ public final class MetricsApi implements Endpoint {
 
     private final KubernetesClient client;
     private final InstantSource clock;
-    private final Map<String, NodeReadings> readings = new ConcurrentHashMap<>();
+    private final Map<String, NodeSamples> readings = new ConcurrentHashMap<>();
 
     /** @param client authorized to call kubelets */
     public MetricsApi(KubernetesClient client, InstantSource clock) {
@@ -176,8 +176,9 @@ public final class MetricsApi implements Endpoint {
         return measured;
     }
 
-    private NodeReadings readingsOf(String node) {
-        return readings.computeIfAbsent(node, name -> new NodeReadings(at -> Reading.parse(at, page(name)), clock));
+    private NodeSamples readingsOf(String node) {
+        return readings.computeIfAbsent(
+                node, name -> new NodeSamples(at -> ResourceSample.parse(at, page(name)), clock));
     }
 
     private String page(String node) {
@@ -190,11 +191,11 @@ public final class MetricsApi implements Endpoint {
 
     private static Optional<ObjectNode> ofNode(HasMetadata node, Map<String, Measured> measured) {
         Measured found = measured.get(node.getMetadata().getName());
-        if (found == null || !found.usage().containsKey(Reading.NODE)) {
+        if (found == null || !found.usage().containsKey(ResourceSample.NODE)) {
             return Optional.empty();
         }
         ObjectNode item = item(node, found);
-        put(item, found.usage().get(Reading.NODE));
+        put(item, found.usage().get(ResourceSample.NODE));
         return Optional.of(item);
     }
 

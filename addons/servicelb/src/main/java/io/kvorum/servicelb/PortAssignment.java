@@ -46,7 +46,7 @@ final class PortAssignment {
     private final List<Node> nodes;
     private final boolean isByLabel;
     private final Map<ObjectKey, Set<String>> nodesOfEndpoints;
-    private final Offer offer;
+    private final LoadBalancerSettings offer;
     private final VirtualAssignment virtual;
     /** The user of each port, by node. */
     private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
@@ -54,7 +54,7 @@ final class PortAssignment {
     private final Map<String, List<NodePort>> served = new HashMap<>();
 
     /** @param services all candidate Services */
-    PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, Offer offer) {
+    PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, LoadBalancerSettings offer) {
         this.offer = offer;
         this.virtual = new VirtualAssignment(offer.pool(), all, services);
         this.nodes = all.stream()

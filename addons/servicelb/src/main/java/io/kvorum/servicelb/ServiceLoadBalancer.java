@@ -49,7 +49,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     private static final ObjectKey OLD_PODS = ObjectKey.ofCluster("pods-of-k3s");
 
     private final ObjectApi api;
-    private final Offer offer;
+    private final LoadBalancerSettings offer;
     private final PortReservations reservations;
     private final Informer<Service> services;
     private final Informer<Node> nodes;
@@ -69,7 +69,11 @@ public final class ServiceLoadBalancer implements AutoCloseable {
 
     /** @param host the leading server, for events */
     public ServiceLoadBalancer(
-            KubernetesClient client, Informers informers, Offer offer, String host, InstantSource clock) {
+            KubernetesClient client,
+            Informers informers,
+            LoadBalancerSettings offer,
+            String host,
+            InstantSource clock) {
         this.api = new ObjectApi(client);
         this.offer = offer;
         this.reservations = new PortReservations(api);

@@ -50,8 +50,8 @@ class NewLeaderTest {
                     .withName("shop")
                     .endMetadata()
                     .build());
-            api.create(Site.node("till", "10.0.0.9"));
-            api.create(new ServiceBuilder(Site.service("web", 80))
+            api.create(ClusterFixture.node("till", "10.0.0.9"));
+            api.create(new ServiceBuilder(ClusterFixture.service("web", 80))
                     .withNewStatus()
                     .withNewLoadBalancer()
                     .addNewIngress()
@@ -64,7 +64,8 @@ class NewLeaderTest {
 
         try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
                 var informers = new Informers(client);
-                var balancer = new ServiceLoadBalancer(client, informers, Site.OFFER, "test", InstantSource.system())) {
+                var balancer = new ServiceLoadBalancer(
+                        client, informers, ClusterFixture.OFFER, "test", InstantSource.system())) {
             balancer.start();
             assertThat(informers.start(Duration.ofSeconds(20))).isTrue();
         } finally {

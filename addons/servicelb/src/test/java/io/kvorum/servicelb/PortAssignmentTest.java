@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class PortAssignmentTest {
-    private static final Node TILL = Site.node("till", "10.0.0.9");
-    private static final Node STORE = Site.node("store", "10.0.0.10");
+    private static final Node TILL = ClusterFixture.node("till", "10.0.0.9");
+    private static final Node STORE = ClusterFixture.node("store", "10.0.0.10");
 
     private static PortAssignment on(List<Node> nodes, EndpointSlice... slices) {
-        return new PortAssignment(nodes, List.of(slices), List.of(), Site.offer(AddressPool.NONE));
+        return new PortAssignment(nodes, List.of(slices), List.of(), ClusterFixture.offer(AddressPool.NONE));
     }
 
     private static Map<String, String> served(PortAssignment assignment, Service... services) {
@@ -34,7 +34,7 @@ class PortAssignmentTest {
 
     @Test
     void everyReadyNodeContributesItsAddress() {
-        Node away = new NodeBuilder(Site.node("away", "10.0.0.11"))
+        Node away = new NodeBuilder(ClusterFixture.node("away", "10.0.0.11"))
                 .editStatus()
                 .editFirstCondition()
                 .withStatus("Unknown")
@@ -42,12 +42,12 @@ class PortAssignmentTest {
                 .endStatus()
                 .build();
 
-        assertThat(served(on(List.of(STORE, TILL, away)), Site.service("web", 80)))
+        assertThat(served(on(List.of(STORE, TILL, away)), ClusterFixture.service("web", 80)))
                 .containsEntry("web", "10.0.0.9 10.0.0.10");
     }
 
     private static PortAssignment withVirtualAddress(EndpointSlice... slices) {
-        var offer = new Offer(Set.of(6443), AddressPool.NONE, Optional.of("10.0.0.100"));
+        var offer = new LoadBalancerSettings(Set.of(6443), AddressPool.NONE, Optional.of("10.0.0.100"));
         return new PortAssignment(List.of(server(TILL), server(STORE)), List.of(slices), List.of(), offer);
     }
 
@@ -61,20 +61,20 @@ class PortAssignmentTest {
 
     @Test
     void theControlPlanesVirtualIpAlsoServes() {
-        assertThat(served(withVirtualAddress(), Site.service("web", 80)))
+        assertThat(served(withVirtualAddress(), ClusterFixture.service("web", 80)))
                 .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
     }
 
     @Test
     void aLocalServiceGetsTheVirtualIpOnceAllServersHaveItsPods() {
-        Service local = new ServiceBuilder(Site.service("web", 80))
+        Service local = new ServiceBuilder(ClusterFixture.service("web", 80))
                 .editSpec()
                 .withExternalTrafficPolicy("Local")
                 .endSpec()
                 .build();
-        EndpointSlice till = Site.endpoints("web", "till");
+        EndpointSlice till = ClusterFixture.endpoints("web", "till");
         assertThat(served(withVirtualAddress(till), local)).containsEntry("web", "10.0.0.9");
-        assertThat(served(withVirtualAddress(till, Site.endpoints("web", "store")), local))
+        assertThat(served(withVirtualAddress(till, ClusterFixture.endpoints("web", "store")), local))
                 .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
 
         Service reached = new ServiceBuilder(local)
@@ -97,13 +97,14 @@ class PortAssignmentTest {
                 .endStatus()
                 .build();
 
-        assertThat(served(on(List.of(outside)), Site.service("web", 80))).containsEntry("web", "192.0.2.7");
+        assertThat(served(on(List.of(outside)), ClusterFixture.service("web", 80)))
+                .containsEntry("web", "192.0.2.7");
     }
 
     @Test
     void theOlderServiceWinsAPortUnlessTheOtherAlreadyHasIt() {
-        Service older = Site.service("older", 80);
-        Service younger = new ServiceBuilder(Site.service("younger", 80))
+        Service older = ClusterFixture.service("older", 80);
+        Service younger = new ServiceBuilder(ClusterFixture.service("younger", 80))
                 .editMetadata()
                 .withCreationTimestamp("2026-01-02T00:00:00Z")
                 .endMetadata()
@@ -128,9 +129,10 @@ class PortAssignmentTest {
     @Test
     void aPodKeepsItsHostPort() {
         PortAssignment assignment = on(List.of(TILL, STORE));
-        HostPorts.of(List.of(Site.podWithHostPort("proxy", "till", 80))).forEach(assignment::take);
+        HostPorts.of(List.of(ClusterFixture.podWithHostPort("proxy", "till", 80)))
+                .forEach(assignment::take);
 
-        assertThat(served(assignment, Site.service("web", 80))).containsEntry("web", "10.0.0.10");
+        assertThat(served(assignment, ClusterFixture.service("web", 80))).containsEntry("web", "10.0.0.10");
     }
 
     @Test
@@ -143,7 +145,7 @@ class PortAssignmentTest {
         PortAssignment assignment = on(List.of(busy));
         HostPorts.ofNodes(List.of(busy)).forEach(assignment::take);
 
-        assertThat(served(assignment, Site.service("web", 80), Site.service("time", 123)))
+        assertThat(served(assignment, ClusterFixture.service("web", 80), ClusterFixture.service("time", 123)))
                 .containsEntry("web", "no load balancer: a process on the node uses port 80/TCP of node till")
                 .containsEntry("time", "10.0.0.9");
     }
@@ -156,12 +158,13 @@ class PortAssignmentTest {
                 .endMetadata()
                 .build();
 
-        assertThat(served(on(List.of(before, STORE)), Site.service("web", 80))).containsEntry("web", "10.0.0.10");
+        assertThat(served(on(List.of(before, STORE)), ClusterFixture.service("web", 80)))
+                .containsEntry("web", "10.0.0.10");
     }
 
     @Test
     void nodePortsAndExternalIpPortsStayWithTheirServices() {
-        Service byNodePort = new ServiceBuilder(Site.service("shop", 8080))
+        Service byNodePort = new ServiceBuilder(ClusterFixture.service("shop", 8080))
                 .editSpec()
                 .withType("NodePort")
                 .editFirstPort()
@@ -169,7 +172,7 @@ class PortAssignmentTest {
                 .endPort()
                 .endSpec()
                 .build();
-        Service byAddress = new ServiceBuilder(Site.service("scales", 443))
+        Service byAddress = new ServiceBuilder(ClusterFixture.service("scales", 443))
                 .editSpec()
                 .withType("ClusterIP")
                 .withExternalIPs("10.0.0.10")
@@ -179,7 +182,7 @@ class PortAssignmentTest {
         HostPorts.ofServices(List.of(byNodePort, byAddress), List.of(TILL, STORE))
                 .forEach(assignment::take);
 
-        assertThat(served(assignment, Site.service("web", 80), Site.service("secure", 443)))
+        assertThat(served(assignment, ClusterFixture.service("web", 80), ClusterFixture.service("secure", 443)))
                 .containsEntry(
                         "web",
                         "no load balancer: Service shop/shop uses port 80/TCP of node store;"
@@ -189,7 +192,7 @@ class PortAssignmentTest {
 
     @Test
     void aServiceMayHaveItsOwnPortAsItsNodePort() {
-        Service web = new ServiceBuilder(Site.service("web", 80))
+        Service web = new ServiceBuilder(ClusterFixture.service("web", 80))
                 .editSpec()
                 .editFirstPort()
                 .withNodePort(80)
@@ -204,22 +207,25 @@ class PortAssignmentTest {
 
     @Test
     void noServiceGetsTheApiServersPort() {
-        assertThat(served(on(List.of(TILL)), Site.service("web", 6443)))
+        assertThat(served(on(List.of(TILL)), ClusterFixture.service("web", 6443)))
                 .containsEntry(
                         "web", "port 6443/TCP is reserved for access to the nodes; use another port for the Service");
     }
 
     @Test
     void labelsRestrictServicesToSelectedNodesAndPools() {
-        Node first = Site.labelled(Site.labelled(TILL, "enablelb", "true"), "lbpool", "pool1");
-        Node second = Site.labelled(Site.labelled(STORE, "enablelb", "true"), "lbpool", "pool2");
-        Service pooled = new ServiceBuilder(Site.service("pooled", 443))
+        Node first = ClusterFixture.labelled(ClusterFixture.labelled(TILL, "enablelb", "true"), "lbpool", "pool1");
+        Node second = ClusterFixture.labelled(ClusterFixture.labelled(STORE, "enablelb", "true"), "lbpool", "pool2");
+        Service pooled = new ServiceBuilder(ClusterFixture.service("pooled", 443))
                 .editMetadata()
                 .addToLabels("svccontroller.k3s.cattle.io/lbpool", "pool2")
                 .endMetadata()
                 .build();
 
-        assertThat(served(on(List.of(first, second, Site.node("plain", "10.0.0.12"))), pooled, Site.service("web", 80)))
+        assertThat(served(
+                        on(List.of(first, second, ClusterFixture.node("plain", "10.0.0.12"))),
+                        pooled,
+                        ClusterFixture.service("web", 80)))
                 .containsEntry("pooled", "10.0.0.10")
                 .containsEntry("web", "10.0.0.9 10.0.0.10");
     }
@@ -229,7 +235,7 @@ class PortAssignmentTest {
         Node server = tainted(TILL, "node-role.kubernetes.io/control-plane");
         Node special = tainted(STORE, "example.com/camera");
 
-        assertThat(served(on(List.of(server, special)), Site.service("web", 80)))
+        assertThat(served(on(List.of(server, special)), ClusterFixture.service("web", 80)))
                 .containsEntry("web", "10.0.0.9");
     }
 
@@ -246,12 +252,12 @@ class PortAssignmentTest {
 
     @Test
     void aLocalServiceKeepsItsPortWhileItsPodsRestart() {
-        Service local = new ServiceBuilder(Site.service("proxy", 80))
+        Service local = new ServiceBuilder(ClusterFixture.service("proxy", 80))
                 .editSpec()
                 .withExternalTrafficPolicy("Local")
                 .endSpec()
                 .build();
-        Service younger = new ServiceBuilder(Site.service("web", 80))
+        Service younger = new ServiceBuilder(ClusterFixture.service("web", 80))
                 .editMetadata()
                 .withCreationTimestamp("2026-01-02T00:00:00Z")
                 .endMetadata()
@@ -264,13 +270,13 @@ class PortAssignmentTest {
 
     @Test
     void aLocalServiceIsReachedWhereItsPodsAre() {
-        Service local = new ServiceBuilder(Site.service("web", 80))
+        Service local = new ServiceBuilder(ClusterFixture.service("web", 80))
                 .editSpec()
                 .withExternalTrafficPolicy("Local")
                 .endSpec()
                 .build();
 
-        assertThat(served(on(List.of(TILL, STORE), Site.endpoints("web", "store")), local))
+        assertThat(served(on(List.of(TILL, STORE), ClusterFixture.endpoints("web", "store")), local))
                 .containsEntry("web", "10.0.0.10");
     }
 }

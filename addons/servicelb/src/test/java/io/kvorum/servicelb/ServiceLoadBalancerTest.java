@@ -36,7 +36,7 @@ class ServiceLoadBalancerTest {
     private final ObjectApi api = new ObjectApi(client);
     private final Informers informers = new Informers(client);
     private final ServiceLoadBalancer balancer =
-            new ServiceLoadBalancer(client, informers, Site.OFFER, "test", InstantSource.system());
+            new ServiceLoadBalancer(client, informers, ClusterFixture.OFFER, "test", InstantSource.system());
 
     @BeforeEach
     void start() throws InterruptedException {
@@ -71,11 +71,11 @@ class ServiceLoadBalancerTest {
 
     @Test
     void aServiceHasTheAddressesOfNodesWhileItIsOfThatType() {
-        api.create(Site.service("web", 80));
-        api.create(Site.node("till", "10.0.0.9"));
+        api.create(ClusterFixture.service("web", 80));
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
 
-        api.create(Site.node("store", "10.0.0.10"));
+        api.create(ClusterFixture.node("store", "10.0.0.10"));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
 
         api.change(
@@ -91,8 +91,8 @@ class ServiceLoadBalancerTest {
 
     @Test
     void anotherLoadBalancerControllerIsNotOverwritten() {
-        api.create(Site.node("till", "10.0.0.9"));
-        api.create(Site.service("web", 80));
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
+        api.create(ClusterFixture.service("web", 80));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
 
         api.changeStatus(
@@ -118,10 +118,10 @@ class ServiceLoadBalancerTest {
 
     @Test
     void anEventNamesTheUserOfThePort() {
-        api.create(Site.node("till", "10.0.0.9"));
-        api.create(Site.podWithHostPort("proxy", "till", 80));
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
+        api.create(ClusterFixture.podWithHostPort("proxy", "till", 80));
         eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));
-        api.create(Site.service("web", 80));
+        api.create(ClusterFixture.service("web", 80));
 
         eventually(
                 () -> assertThat(client.v1().events().inNamespace("shop").list().getItems())
@@ -137,14 +137,14 @@ class ServiceLoadBalancerTest {
 
     @Test
     void aServiceKeepsItsPortAgainstALaterPodUntilItIsDeleted() {
-        api.create(Site.node("till", "10.0.0.9"));
-        Service web = api.create(Site.service("web", 80));
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
+        Service web = api.create(ClusterFixture.service("web", 80));
         eventually(() -> assertThat(reservedPorts()).containsExactly("TCP/80"));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
 
-        api.create(Site.podWithHostPort("late", "till", 80));
+        api.create(ClusterFixture.podWithHostPort("late", "till", 80));
         eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));
-        api.create(Site.node("store", "10.0.0.10"));
+        api.create(ClusterFixture.node("store", "10.0.0.10"));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
 
         api.delete(web, ObjectApi.Dependents.BACKGROUND);

@@ -46,15 +46,15 @@ class VirtualAddressesInUseTest {
                     .withName("shop")
                     .endMetadata()
                     .build());
-            api.create(at("10.0.0.201", Site.service("by-the-nodes", 80)));
-            Service own = new ServiceBuilder(Site.service("own", 443))
+            api.create(at("10.0.0.201", ClusterFixture.service("by-the-nodes", 80)));
+            Service own = new ServiceBuilder(ClusterFixture.service("own", 443))
                     .editSpec()
                     .withLoadBalancerClass(VirtualAssignment.CLASS)
                     .endSpec()
                     .build();
             api.create(at("10.0.0.200", own));
 
-            var inUse = new VirtualAddressesInUse(informers, Site.POOL, changed::countDown);
+            var inUse = new VirtualAddressesInUse(informers, ClusterFixture.POOL, changed::countDown);
             assertThat(informers.start(Duration.ofSeconds(20))).isTrue();
 
             assertThat(changed.await(20, TimeUnit.SECONDS)).isTrue();

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 class VirtualAssignmentTest {
     private static Map<String, String> served(AddressPool pool, Service... services) {
         var assignment = new PortAssignment(
-                List.of(Site.node("till", "10.0.0.9")), List.of(), List.of(services), Site.offer(pool));
+                List.of(ClusterFixture.node("till", "10.0.0.9")),
+                List.of(),
+                List.of(services),
+                ClusterFixture.offer(pool));
         Map<String, String> text = new TreeMap<>();
         assignment
                 .serve(List.of(services))
@@ -62,11 +65,17 @@ class VirtualAssignmentTest {
     @Test
     void aServiceGetsThePoolAddressThatItRequestsByFieldOrAnnotation() {
         assertThat(served(
-                        Site.POOL,
-                        naming(Site.service("field", 80), "10.0.0.201"),
-                        annotated(Site.service("kube-vip", 81), "kube-vip.io/loadbalancerIPs", "10.0.0.201"),
-                        annotated(Site.service("metallb", 82), "metallb.io/loadBalancerIPs", "fd00::1, 10.0.0.200"),
-                        annotated(Site.service("older", 83), "metallb.universe.tf/loadBalancerIPs", "10.0.0.200")))
+                        ClusterFixture.POOL,
+                        naming(ClusterFixture.service("field", 80), "10.0.0.201"),
+                        annotated(ClusterFixture.service("kube-vip", 81), "kube-vip.io/loadbalancerIPs", "10.0.0.201"),
+                        annotated(
+                                ClusterFixture.service("metallb", 82),
+                                "metallb.io/loadBalancerIPs",
+                                "fd00::1, 10.0.0.200"),
+                        annotated(
+                                ClusterFixture.service("older", 83),
+                                "metallb.universe.tf/loadBalancerIPs",
+                                "10.0.0.200")))
                 .isEqualTo(Map.of(
                         "field", "10.0.0.201",
                         "kube-vip", "10.0.0.201",
@@ -76,24 +85,24 @@ class VirtualAssignmentTest {
 
     @Test
     void aRequestedAddressOutsideThePoolIsIgnoredAsInK3s() {
-        assertThat(served(Site.POOL, naming(Site.service("web", 80), "192.0.2.1")))
+        assertThat(served(ClusterFixture.POOL, naming(ClusterFixture.service("web", 80), "192.0.2.1")))
                 .containsEntry("web", "10.0.0.9");
     }
 
     @Test
     void theClassGetsAnUnrequestedAddressAndKeepsIt() {
         assertThat(served(
-                        Site.POOL,
-                        ofClass(Site.service("any", 80)),
-                        naming(Site.service("named", 443), "10.0.0.200"),
-                        ofClass(Site.service("late", 80))))
+                        ClusterFixture.POOL,
+                        ofClass(ClusterFixture.service("any", 80)),
+                        naming(ClusterFixture.service("named", 443), "10.0.0.200"),
+                        ofClass(ClusterFixture.service("late", 80))))
                 .isEqualTo(Map.of(
                         "any", "10.0.0.201",
                         "named", "10.0.0.200",
                         "late", "no load balancer: all addresses of --virtual-ip-pool are in use"));
-        assertThat(served(Site.POOL, having(ofClass(Site.service("any", 80)), "10.0.0.201")))
+        assertThat(served(ClusterFixture.POOL, having(ofClass(ClusterFixture.service("any", 80)), "10.0.0.201")))
                 .containsEntry("any", "10.0.0.201");
-        assertThat(served(AddressPool.NONE, ofClass(Site.service("any", 80))))
+        assertThat(served(AddressPool.NONE, ofClass(ClusterFixture.service("any", 80))))
                 .containsEntry(
                         "any",
                         "no load balancer: no virtual IPs are configured; start the servers with --virtual-ip-pool");
@@ -106,9 +115,9 @@ class VirtualAssignmentTest {
 
         assertThat(served(
                         pool,
-                        ofClass(Site.service("any", 80)),
-                        having(ofClass(Site.service("before", 443)), "10.0.0.9"),
-                        naming(Site.service("named", 81), "10.0.0.9")))
+                        ofClass(ClusterFixture.service("any", 80)),
+                        having(ofClass(ClusterFixture.service("before", 443)), "10.0.0.9"),
+                        naming(ClusterFixture.service("named", 81), "10.0.0.9")))
                 .isEqualTo(Map.of(
                         "any", "no load balancer: all addresses of --virtual-ip-pool are in use",
                         "before", "10.0.0.10",
@@ -120,16 +129,19 @@ class VirtualAssignmentTest {
     @Test
     void twoServicesShareAnAddressOnDifferentPorts() {
         assertThat(served(
-                        Site.POOL,
-                        naming(Site.service("a", 80), "10.0.0.200"),
-                        naming(Site.service("b", 80), "10.0.0.200")))
+                        ClusterFixture.POOL,
+                        naming(ClusterFixture.service("a", 80), "10.0.0.200"),
+                        naming(ClusterFixture.service("b", 80), "10.0.0.200")))
                 .containsEntry("a", "10.0.0.200")
                 .containsEntry("b", "no load balancer: Service shop/a uses port 80/TCP of 10.0.0.200");
     }
 
     @Test
     void aServiceWithoutAVirtualAddressMayHaveTheSamePort() {
-        assertThat(served(Site.POOL, naming(Site.service("own", 80), "10.0.0.200"), Site.service("nodes", 80)))
+        assertThat(served(
+                        ClusterFixture.POOL,
+                        naming(ClusterFixture.service("own", 80), "10.0.0.200"),
+                        ClusterFixture.service("nodes", 80)))
                 .isEqualTo(Map.of("own", "10.0.0.200", "nodes", "10.0.0.9"));
     }
 

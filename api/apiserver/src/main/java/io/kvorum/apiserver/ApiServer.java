@@ -9,22 +9,22 @@ import io.kvorum.apiserver.admission.policy.PolicyTypeChecks;
 import io.kvorum.apiserver.admission.webhook.AdmissionWebhooks;
 import io.kvorum.apiserver.aggregation.AggregatedApis;
 import io.kvorum.apiserver.authn.Authenticator;
-import io.kvorum.apiserver.authn.BearerTokens;
 import io.kvorum.apiserver.authn.IdentityReviews;
+import io.kvorum.apiserver.authn.ServiceAccountAuthenticator;
 import io.kvorum.apiserver.authn.TokenRequests;
 import io.kvorum.apiserver.authn.TokenSecretUsage;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.AccessReviews;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.apiserver.authz.ImpersonationRights;
+import io.kvorum.apiserver.authz.ImpersonationAuthorizer;
 import io.kvorum.apiserver.bootstrap.Bootstrap;
 import io.kvorum.apiserver.bootstrap.DefaultPolicy;
 import io.kvorum.apiserver.bootstrap.LocalApiServices;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.RegistryObjects;
 import io.kvorum.apiserver.discovery.HealthCheck;
-import io.kvorum.apiserver.discovery.ServerPages;
+import io.kvorum.apiserver.discovery.NonResourceHandler;
 import io.kvorum.apiserver.extension.CustomResources;
 import io.kvorum.apiserver.fairness.PriorityAndFairness;
 import io.kvorum.apiserver.handle.Delegates;
@@ -33,7 +33,7 @@ import io.kvorum.apiserver.handle.TokenIssuer;
 import io.kvorum.apiserver.handle.VirtualResource;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestMetrics;
-import io.kvorum.apiserver.http.TimeLimit;
+import io.kvorum.apiserver.http.RequestTimeout;
 import io.kvorum.apiserver.memory.ServerMemory;
 import io.kvorum.apiserver.proxy.Connections;
 import io.kvorum.apiserver.proxy.ServiceBackends;
@@ -65,8 +65,8 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     private final PolicyTypeChecks policyTypes;
     private final AggregatedApis aggregatedApis;
     private final PriorityAndFairness fairness;
-    private final TimeLimit timeLimit;
-    private final LongRequests longRequests = new LongRequests();
+    private final RequestTimeout timeLimit;
+    private final LongRunningRequests longRequests = new LongRunningRequests();
     private final RequestPipeline pipeline;
     private volatile boolean isClosed;
 
@@ -76,9 +76,14 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         ClusterObjects objects = new RegistryObjects(parts.registry());
         this.authorizer = new Authorizer(objects, DefaultPolicy.nodeRules());
         TokenSecretUsage usage = new TokenSecretUsage(parts.registry(), parts.clock());
-        BearerTokens serviceAccounts = new BearerTokens(parts.tokens(), objects, parts.clock(), usage::record);
+        ServiceAccountAuthenticator serviceAccounts =
+                new ServiceAccountAuthenticator(parts.tokens(), objects, parts.clock(), usage::record);
         this.authenticator = new Authenticator(
-                config.authentication(), serviceAccounts, objects, new ImpersonationRights(authorizer), parts.clock());
+                config.authentication(),
+                serviceAccounts,
+                objects,
+                new ImpersonationAuthorizer(authorizer),
+                parts.clock());
         this.bootstrap = new Bootstrap(parts.registry(), config.cluster(), parts.clock());
         this.services = new ServiceBackends(objects, parts.chance());
         this.customResources = new CustomResources(
@@ -97,7 +102,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 parts.registry(),
                 parts.clock(),
                 parts.metrics());
-        this.timeLimit = new TimeLimit(config.limits().requestTimeout());
+        this.timeLimit = new RequestTimeout(config.limits().requestTimeout());
         this.pipeline = new RequestPipeline(stages(objects), longRequests, parts.chance());
     }
 
@@ -157,7 +162,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                         (request, review) -> access.local(request.request().namespace(), review));
     }
 
-    private ServerPages pages() {
+    private NonResourceHandler pages() {
         List<HealthCheck> alive = List.of(HealthCheck.of("ping", "", () -> true));
         List<HealthCheck> ready = new ArrayList<>(alive);
         ready.addAll(parts.checks());
@@ -174,14 +179,14 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         ready.add(HealthCheck.of(
                 "poststarthook/bootstrap", "bootstrap objects are still being created", this::isBootstrapped));
         ready.add(HealthCheck.of("shutdown", "process is shutting down", () -> !isClosed));
-        return new ServerPages(
+        return new NonResourceHandler(
                 config.version(),
                 parts.registry().kinds(),
                 aggregatedApis,
                 parts.tokens(),
                 parts.metrics(),
                 config.externalAddress(),
-                new ServerPages.Health(alive, ready));
+                new NonResourceHandler.Health(alive, ready));
     }
 
     private void requireCreation(Authorized changing) {

@@ -8,7 +8,7 @@ import io.kvorum.apiserver.authn.Authenticated;
 import io.kvorum.apiserver.authn.Authenticator;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.apiserver.discovery.ServerPages;
+import io.kvorum.apiserver.discovery.NonResourceHandler;
 import io.kvorum.apiserver.fairness.PriorityAndFairness;
 import io.kvorum.apiserver.handle.ResourceHandler;
 import io.kvorum.apiserver.http.LongRunning;
@@ -16,8 +16,8 @@ import io.kvorum.apiserver.http.ObservedExchange;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestMetrics;
 import io.kvorum.apiserver.http.RequestParser;
+import io.kvorum.apiserver.http.RequestTimeout;
 import io.kvorum.apiserver.http.StatusResponse;
-import io.kvorum.apiserver.http.TimeLimit;
 import io.kvorum.apiserver.proxy.Connections;
 import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.routing.RoutingTable;
@@ -43,22 +43,22 @@ final class RequestPipeline implements Endpoint {
             Audit audit,
             Authenticator authenticator,
             PriorityAndFairness fairness,
-            TimeLimit timeLimit,
+            RequestTimeout timeLimit,
             RoutingTable routes,
             Authorizer authorizer,
-            ServerPages pages,
+            NonResourceHandler pages,
             Connections connections,
             ResourceHandler resources) {}
 
     private final Stages stages;
-    private final LongRequests longRequests;
+    private final LongRunningRequests longRequests;
 
     /** Audit IDs need to be unique but not secret, so they come from a generator that is cheaper than the injected one. */
     private final RandomGenerator ids;
 
     private final long idMask;
 
-    RequestPipeline(Stages stages, LongRequests longRequests, RandomGenerator chance) {
+    RequestPipeline(Stages stages, LongRunningRequests longRequests, RandomGenerator chance) {
         this.stages = stages;
         this.longRequests = longRequests;
         this.ids = new Random(chance.nextLong());
@@ -72,7 +72,7 @@ final class RequestPipeline implements Endpoint {
         RequestInfo request;
         try {
             request = RequestParser.parse(exchange);
-            TimeLimit.checkParameter(request, exchange);
+            RequestTimeout.checkParameter(request, exchange);
         } catch (ApiException malformed) {
             StatusResponse.send(exchange, malformed.status());
             return;
@@ -97,7 +97,7 @@ final class RequestPipeline implements Endpoint {
     }
 
     private void answer(RequestInfo request, ObservedExchange exchange, RecordedRequest recorded) throws IOException {
-        TimeLimit.Running clock = stages.timeLimit().start(request, exchange);
+        RequestTimeout.Running clock = stages.timeLimit().start(request, exchange);
         exchange.whenUpgraded(clock::close);
         try {
             pass(request, exchange, recorded);

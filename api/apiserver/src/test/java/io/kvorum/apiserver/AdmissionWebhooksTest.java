@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.RunningServer.Answer;
-import io.kvorum.apiserver.webhook.WebhookProgram;
+import io.kvorum.apiserver.webhook.FakeWebhookServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,7 @@ class AdmissionWebhooksTest {
     private RunningServer server;
 
     private RunningServer.Client admin;
-    private WebhookProgram program;
+    private FakeWebhookServer program;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
@@ -46,7 +46,7 @@ class AdmissionWebhooksTest {
 
     @BeforeEach
     void startProgram(@TempDir Path folder) {
-        program = new WebhookProgram(folder, List.of("127.0.0.1"), question -> question);
+        program = new FakeWebhookServer(folder, List.of("127.0.0.1"), question -> question);
     }
 
     @AfterEach

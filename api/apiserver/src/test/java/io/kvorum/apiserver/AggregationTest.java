@@ -57,7 +57,7 @@ class AggregationTest {
     @Test
     void aRequestReachesTheServiceWithTheCallersName() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        try (var foreign = new ForeignApi(server, folder, "named", exchange -> echo(exchange, asked))) {
+        try (var foreign = new FakeExtensionServer(server, folder, "named", exchange -> echo(exchange, asked))) {
             foreign.register("named.test", "v1");
             awaitCode("/apis/named.test/v1", 201);
             grant("carol", "named.test");
@@ -91,7 +91,7 @@ class AggregationTest {
     @Test
     void unauthorizedRequestIsRejectedBeforeProxying() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        try (var foreign = new ForeignApi(server, folder, "guarded", exchange -> echo(exchange, asked))) {
+        try (var foreign = new FakeExtensionServer(server, folder, "guarded", exchange -> echo(exchange, asked))) {
             foreign.register("guarded.test", "v1");
             awaitCode("/apis/guarded.test/v1", 201);
             assertThat(server.client("mallory")
@@ -107,7 +107,7 @@ class AggregationTest {
     @Test
     void serverWithWrongCertificateIsNotTrusted() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        try (var foreign = new ForeignApi(
+        try (var foreign = new FakeExtensionServer(
                 server, folder, "impostor", "other.kube-system.svc", exchange -> echo(exchange, asked))) {
             foreign.register("impostor.test", "v1");
             awaitCode("/apis/impostor.test/v1", 503);
@@ -116,9 +116,9 @@ class AggregationTest {
                     .contains("the certificate is not valid for impostor.kube-system.svc");
             assertThat(asked).isEmpty();
 
-            ForeignApi.register(server, "impostor", "impostor.test", "v2", "'insecureSkipTLSVerify':true");
+            FakeExtensionServer.register(server, "impostor", "impostor.test", "v2", "'insecureSkipTLSVerify':true");
             awaitCode("/apis/impostor.test/v2/things", 201);
-            ForeignApi.register(server, "impostor", "impostor.test", "v3", "'versionPriority':1");
+            FakeExtensionServer.register(server, "impostor", "impostor.test", "v3", "'versionPriority':1");
             awaitCode("/apis/impostor.test/v3/things", 503);
         }
     }
@@ -126,7 +126,7 @@ class AggregationTest {
     @Test
     void watchIsStreamedWithoutBuffering() throws Exception {
         var go = new LinkedBlockingQueue<String>();
-        try (var foreign = new ForeignApi(server, folder, "watched", exchange -> {
+        try (var foreign = new FakeExtensionServer(server, folder, "watched", exchange -> {
             if (!exchange.path().endsWith("/things")) {
                 exchange.respond(200, "application/json", new byte[0]);
                 return;
@@ -159,7 +159,7 @@ class AggregationTest {
 
     @Test
     void anUpgradedConnectionIsPassedOnByteByByte() throws Exception {
-        try (var foreign = new ForeignApi(server, folder, "console", exchange -> {
+        try (var foreign = new FakeExtensionServer(server, folder, "console", exchange -> {
             if (exchange.requestHeaders().first("Upgrade").isEmpty()) {
                 exchange.respond(200, "application/json", new byte[0]);
                 return;
@@ -203,7 +203,7 @@ class AggregationTest {
     @Test
     void unavailableApiFailsImmediately() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        var foreign = new ForeignApi(server, folder, "leaving", exchange -> echo(exchange, asked));
+        var foreign = new FakeExtensionServer(server, folder, "leaving", exchange -> echo(exchange, asked));
         foreign.register("leaving.test", "v1");
         awaitCode("/apis/leaving.test/v1", 201);
 
@@ -221,8 +221,8 @@ class AggregationTest {
     @Test
     void discoveryDoesNotWaitLongForAServerThatHangs() throws Exception {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            ForeignApi.placeBehind(server, "silent", silent.getLocalPort());
-            ForeignApi.register(server, "silent", "silent.test", "v1", "'insecureSkipTLSVerify':true");
+            FakeExtensionServer.placeBehind(server, "silent", silent.getLocalPort());
+            FakeExtensionServer.register(server, "silent", "silent.test", "v1", "'insecureSkipTLSVerify':true");
             awaitCode("/apis/silent.test/v1", 503);
             RunningServer.Client admin = server.admin();
             long start = System.nanoTime();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.RunningServer.Answer;
-import io.kvorum.apiserver.webhook.WebhookProgram;
+import io.kvorum.apiserver.webhook.FakeWebhookServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -45,13 +45,13 @@ class ConversionWebhookTest {
 
     private RunningServer server;
     private RunningServer.Client admin;
-    private WebhookProgram program;
+    private FakeWebhookServer program;
 
     @BeforeAll
     void start(@TempDir Path folder, @TempDir Path webhook) throws Exception {
         server = new RunningServer(folder);
         admin = server.admin();
-        program = new WebhookProgram(webhook, List.of("127.0.0.1"), question -> question);
+        program = new FakeWebhookServer(webhook, List.of("127.0.0.1"), question -> question);
         Answer made = admin.post(DEFINITIONS, definition("doors", "Door"));
         assertThat(made.code()).as(made.text()).isEqualTo(201);
         assertThat(made.headers().allValues("Warning")).isEmpty();

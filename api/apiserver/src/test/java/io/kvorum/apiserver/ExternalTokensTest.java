@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.RunningServer.Answer;
 import io.kvorum.apiserver.RunningServer.Client;
-import io.kvorum.apiserver.authn.external.IssuerProgram;
-import io.kvorum.apiserver.webhook.WebhookProgram;
+import io.kvorum.apiserver.authn.external.FakeOidcProvider;
+import io.kvorum.apiserver.webhook.FakeWebhookServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +28,14 @@ class ExternalTokensTest {
     @TempDir
     static Path folder;
 
-    private static IssuerProgram issuer;
-    private static WebhookProgram webhook;
+    private static FakeOidcProvider issuer;
+    private static FakeWebhookServer webhook;
     private static RunningServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        issuer = new IssuerProgram(folder);
-        webhook = new WebhookProgram(folder, List.of("127.0.0.1"), ExternalTokensTest::review);
+        issuer = new FakeOidcProvider(folder);
+        webhook = new FakeWebhookServer(folder, List.of("127.0.0.1"), ExternalTokensTest::review);
         Path kubeconfig =
                 Files.writeString(folder.resolve("webhook.yaml"), """
                 apiVersion: v1

@@ -18,14 +18,14 @@ class KubectlTopTest {
     static Path folder;
 
     private static RunningServer server;
-    private static ForeignApi metrics;
+    private static FakeExtensionServer metrics;
     private static Kubectl kubectl;
 
     @BeforeAll
     static void start() throws Exception {
         server = new RunningServer(folder);
         server.makeWeb();
-        metrics = new ForeignApi(server, folder, "metrics-server", new MetricsApi());
+        metrics = new FakeExtensionServer(server, folder, "metrics-server", new MetricsApi());
         metrics.register("metrics.k8s.io", "v1beta1");
         kubectl = new Kubectl(folder, server.kubeconfig(folder));
         server.admin().post("/api/v1/nodes", "{'apiVersion':'v1','kind':'Node','metadata':{'name':'box'}}");
@@ -72,7 +72,7 @@ class KubectlTopTest {
 
     @Test
     void kubectlDoesNotWaitForAnUnavailableServer() throws Exception {
-        ForeignApi.register(server, "nobody", "gone.test", "v1", "'insecureSkipTLSVerify':true");
+        FakeExtensionServer.register(server, "nobody", "gone.test", "v1", "'insecureSkipTLSVerify':true");
         long start = System.nanoTime();
         assertThat(kubectl("get", "nodes", "-o", "name")).endsWith("node/box\n");
         assertThat(kubectl("get", "--raw", "/apis/gone.test/v1/things"))

@@ -142,7 +142,7 @@ class PriorityAndFairnessTest {
     @Test
     void nodesRenewTheirLeasesWhileListsWait() throws Exception {
         var end = new CountDownLatch(1);
-        try (var slow = new ForeignApi(server, folder, "slow", exchange -> answerAfter(end, exchange));
+        try (var slow = new FakeExtensionServer(server, folder, "slow", exchange -> answerAfter(end, exchange));
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             slow.register("slow.test", "v1");
             until(() -> server.admin().get("/apis/slow.test/v1").code() == 200);

@@ -3,7 +3,7 @@ package io.kvorum.apiserver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.admission.AdmissionSettings;
-import io.kvorum.apiserver.admission.LostNodes;
+import io.kvorum.apiserver.admission.NodeTolerationDefaults;
 import io.kvorum.apiserver.admission.PodSecuritySettings;
 import io.kvorum.apiserver.audit.Audit;
 import io.kvorum.apiserver.audit.AuditArguments;
@@ -120,7 +120,7 @@ final class RunningServer implements AutoCloseable {
                         new VersionInfo("v1.36.0+kvorum1", "", "2026-01-01T00:00:00Z"),
                         "192.0.2.1:6443",
                         limits,
-                        new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.NONE, true)),
+                        new AdmissionSettings(NodeTolerationDefaults.STANDARD, PodSecuritySettings.NONE, true)),
                 new ApiServerParts(
                         registry,
                         new ServiceAccountTokens(

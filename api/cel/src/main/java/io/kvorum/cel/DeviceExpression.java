@@ -38,20 +38,20 @@ public final class DeviceExpression {
         this.expression = expression;
     }
 
-    public static DeviceExpression compile(String text) throws ExpressionRefused {
+    public static DeviceExpression compile(String text) throws CompilationFailed {
         if (text.length() > LONGEST) {
-            throw new ExpressionRefused("must not be longer than %d characters".formatted(LONGEST));
+            throw new CompilationFailed("must not be longer than %d characters".formatted(LONGEST));
         }
         return new DeviceExpression(Expressions.compileTest(text, SCOPE));
     }
 
     /** See {@link Expression#checkNew}. */
-    public void checkNew() throws ExpressionRefused {
+    public void checkNew() throws CompilationFailed {
         expression.checkNew();
     }
 
     /** @param device as in a ResourceSlice of the driver */
-    public boolean matches(String driver, JsonNode device, Budget budget) throws EvaluationFailed {
+    public boolean matches(String driver, JsonNode device, CostBudget budget) throws EvaluationFailed {
         Object answer = expression.evaluate(Map.of(VARIABLE, DEVICE.read(view(driver, device))), budget);
         if (answer instanceof Boolean isMatch) {
             return isMatch;

@@ -56,7 +56,7 @@ public final class Expression {
     }
 
     /**
-     * Returns the worst-case cost of one evaluation, in the units of {@link Budget}.
+     * Returns the worst-case cost of one evaluation, in the units of {@link CostBudget}.
      *
      * @param schemas of the variables
      */
@@ -65,10 +65,10 @@ public final class Expression {
     }
 
     /** Applies the checks that only new expressions must pass; a stored expression is evaluated without them. */
-    public void checkNew() throws ExpressionRefused {
+    public void checkNew() throws CompilationFailed {
         List<String> errors = tree == null ? List.of() : Expressions.staticErrors(tree);
         if (!errors.isEmpty()) {
-            throw new ExpressionRefused("compilation failed: " + errors.getFirst());
+            throw new CompilationFailed("compilation failed: " + errors.getFirst());
         }
     }
 
@@ -85,7 +85,7 @@ public final class Expression {
     }
 
     /** @param values of the variables, as {@link ValueType#read} or another expression gives them */
-    public Object evaluate(Map<String, ?> values, Budget budget) throws EvaluationFailed {
+    public Object evaluate(Map<String, ?> values, CostBudget budget) throws EvaluationFailed {
         if (program == null) {
             throw new EvaluationFailed(fault);
         }
@@ -102,7 +102,7 @@ public final class Expression {
     }
 
     /** As {@link #evaluate}, but returns JSON. */
-    public JsonNode json(Map<String, ?> values, Budget budget) throws EvaluationFailed {
+    public JsonNode json(Map<String, ?> values, CostBudget budget) throws EvaluationFailed {
         return Literals.json(evaluate(values, budget));
     }
 
@@ -114,7 +114,7 @@ public final class Expression {
                         .formatted(tree.getSource().getContent(), failure.getMessage()));
     }
 
-    public boolean isTrue(Map<String, ?> values, Budget budget) throws EvaluationFailed {
+    public boolean isTrue(Map<String, ?> values, CostBudget budget) throws EvaluationFailed {
         return Boolean.TRUE.equals(evaluate(values, budget));
     }
 

@@ -78,7 +78,7 @@ public final class Expressions {
     private Expressions() {}
 
     /** @param result what it must give; {@link ValueType#ANY} for whatever it does */
-    public static Expression compile(String text, Scope scope, ValueType result) throws ExpressionRefused {
+    public static Expression compile(String text, Scope scope, ValueType result) throws CompilationFailed {
         return compile(
                 text,
                 scope,
@@ -87,7 +87,7 @@ public final class Expressions {
     }
 
     /** One that is to give yes or no, where only its evaluation may show whether it does. */
-    static Expression compileTest(String text, Scope scope) throws ExpressionRefused {
+    static Expression compileTest(String text, Scope scope) throws CompilationFailed {
         return compile(
                 text,
                 scope,
@@ -96,14 +96,14 @@ public final class Expressions {
     }
 
     private static Expression compile(String text, Scope scope, Predicate<CelType> isWanted, String otherwise)
-            throws ExpressionRefused {
+            throws CompilationFailed {
         try {
             Map<String, CelType> literals = scope.hasObjects()
                     ? Literals.types(tree(compiler(scope, Map.of()).parse(text)))
                     : Map.of();
             CelAbstractSyntaxTree tree = tree(compiler(scope, literals).compile(text));
             if (!isWanted.test(tree.getResultType())) {
-                throw new ExpressionRefused(otherwise);
+                throw new CompilationFailed(otherwise);
             }
             Set<String> variables = tree.getReferenceMap().values().stream()
                     .map(CelReference::name)
@@ -111,7 +111,7 @@ public final class Expressions {
                     .collect(Collectors.toUnmodifiableSet());
             return new Expression(RUNTIME.createProgram(tree), tree, variables);
         } catch (CelValidationException | CelEvaluationException e) {
-            throw new ExpressionRefused("compilation failed: " + e.getMessage());
+            throw new CompilationFailed("compilation failed: " + e.getMessage());
         }
     }
 
@@ -120,9 +120,9 @@ public final class Expressions {
     }
 
     private static CelAbstractSyntaxTree tree(CelValidationResult result)
-            throws ExpressionRefused, CelValidationException {
+            throws CompilationFailed, CelValidationException {
         if (result.hasError()) {
-            throw new ExpressionRefused("compilation failed: "
+            throw new CompilationFailed("compilation failed: "
                     + CelIssue.toDisplayString(result.getErrors(), result.getSource())
                             .strip());
         }

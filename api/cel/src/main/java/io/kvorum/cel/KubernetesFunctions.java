@@ -24,14 +24,14 @@ final class KubernetesFunctions {
 
     static Functions all() {
         Functions functions = new Functions();
-        TextFunctions.addTo(functions);
+        StringFunctions.addTo(functions);
         ListFunctions.addTo(functions);
         AddressFunctions.addTo(functions);
         UrlFunctions.addTo(functions);
         QuantityFunctions.addTo(functions);
         SemanticVersion.addTo(functions);
         FormatFunctions.addTo(functions);
-        PermissionFunctions.addTo(functions);
+        AuthorizerFunctions.addTo(functions);
         return functions;
     }
 }

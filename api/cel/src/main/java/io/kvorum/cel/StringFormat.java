@@ -38,13 +38,13 @@ final class StringFormat {
         Matcher clause = CLAUSE.matcher(format);
         int end = 0;
         while (clause.find()) {
-            TextFunctions.append(text, format.substring(end, clause.start()));
+            StringFunctions.append(text, format.substring(end, clause.start()));
             end = clause.end();
             if (clause.group().equals("%%")) {
                 text.append('%');
             } else if (remaining.hasNext()) {
                 int precision = clause.group(1) == null ? DEFAULT_PRECISION : Integer.parseInt(clause.group(1));
-                TextFunctions.append(text, clause(clause.group(2), precision, remaining.next()));
+                StringFunctions.append(text, clause(clause.group(2), precision, remaining.next()));
             } else {
                 throw Functions.failed("index %d out of range".formatted(arguments.size()));
             }
@@ -76,9 +76,9 @@ final class StringFormat {
             case TypeType type -> type.type().name();
             case Collection<?> list ->
                 "["
-                        + TextFunctions.join(
+                        + StringFunctions.join(
                                 list.stream().map(StringFormat::literal).toList(), ", ") + "]";
-            case Map<?, ?> map -> "{" + TextFunctions.join(entries(map), ", ") + "}";
+            case Map<?, ?> map -> "{" + StringFunctions.join(entries(map), ", ") + "}";
             default -> value.toString();
         };
     }

@@ -35,10 +35,10 @@ public abstract sealed class ValueType {
     public static final ValueType TEXT = new Plain(SimpleType.STRING);
     public static final ValueType BOOLEAN = new Plain(SimpleType.BOOL);
     /** The type of {@link Permissions}. */
-    public static final ValueType PERMISSIONS = new Plain(PermissionFunctions.AUTHORIZER.cel());
+    public static final ValueType PERMISSIONS = new Plain(AuthorizerFunctions.AUTHORIZER.cel());
 
     /** The type of a resource check without its verb, as {@link #question} returns it. */
-    public static final ValueType QUESTION = new Plain(PermissionFunctions.RESOURCE.cel());
+    public static final ValueType QUESTION = new Plain(AuthorizerFunctions.RESOURCE.cel());
 
     static final ValueType INTEGER = new Plain(SimpleType.INT);
 
@@ -161,7 +161,7 @@ public abstract sealed class ValueType {
     }
 
     public static Object question(Permissions permissions, Permissions.Act act) {
-        return new PermissionFunctions.Question(permissions, act);
+        return new AuthorizerFunctions.Question(permissions, act);
     }
 
     /** Returns the optional type. */

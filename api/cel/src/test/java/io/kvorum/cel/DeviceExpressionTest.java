@@ -18,7 +18,7 @@ final class DeviceExpressionTest {
              "capacity":{"memory":{"value":"16Gi"}}}""");
 
     private static boolean matches(String text) throws Exception {
-        return DeviceExpression.compile(text).matches("gpu.example.com", CARD, Budget.ofRequest());
+        return DeviceExpression.compile(text).matches("gpu.example.com", CARD, CostBudget.ofRequest());
     }
 
     @ParameterizedTest
@@ -53,10 +53,10 @@ final class DeviceExpressionTest {
 
     @Test
     void nonBooleanExpressionIsRejected() {
-        assertThatThrownBy(() -> DeviceExpression.compile("device.driver")).isInstanceOf(ExpressionRefused.class);
+        assertThatThrownBy(() -> DeviceExpression.compile("device.driver")).isInstanceOf(CompilationFailed.class);
         assertThatThrownBy(() -> DeviceExpression.compile("device.model == 'x'"))
-                .isInstanceOf(ExpressionRefused.class);
+                .isInstanceOf(CompilationFailed.class);
         assertThatThrownBy(() -> DeviceExpression.compile("true" + " ".repeat(10_240)))
-                .isInstanceOf(ExpressionRefused.class);
+                .isInstanceOf(CompilationFailed.class);
     }
 }

@@ -33,7 +33,7 @@ final class ExpressionsTest {
     private static Object evaluate(String text) throws Exception {
         ValueType self = ValueType.of("self", SCHEMA, false).orElseThrow();
         return Expressions.compile(text, Scope.EMPTY.with("self", self).with("any", ValueType.ANY), ValueType.ANY)
-                .evaluate(Map.of("self", self.read(OBJECT), "any", ValueType.ANY.read(OBJECT)), Budget.ofRequest());
+                .evaluate(Map.of("self", self.read(OBJECT), "any", ValueType.ANY.read(OBJECT)), CostBudget.ofRequest());
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ final class ExpressionsTest {
     @Test
     void invalidRuleIsRejectedWithItsPosition() {
         assertThatThrownBy(() -> evaluate("self.nane == 'a'"))
-                .isInstanceOf(ExpressionRefused.class)
+                .isInstanceOf(CompilationFailed.class)
                 .hasMessage(
                         "compilation failed: ERROR: <input>:1:5: undefined field 'nane'\n | self.nane == 'a'\n | ....^");
         assertThatThrownBy(() -> evaluate("self.unknown == 1")).hasMessageContaining("undefined field 'unknown'");
@@ -141,7 +141,7 @@ final class ExpressionsTest {
     @Test
     void aRequestMayNotCostMoreThanItsBudgetInAll() throws Exception {
         Expression dear = Expressions.compile("lists.range(50000).all(a, a >= 0)", Scope.EMPTY, ValueType.BOOLEAN);
-        Budget budget = Budget.ofRequest();
+        CostBudget budget = CostBudget.ofRequest();
         int evaluated = 0;
         while (!budget.isSpent() && evaluated < 100) {
             try {
@@ -188,7 +188,7 @@ final class ExpressionsTest {
                 "authorizer.requestResource.check('get').allowed() && !authorizer.requestResource.check('put').allowed()",
                 "authorizer.serviceAccount('web', 'a').path('/healthz').check('get').reason() == 'so'",
                 "variables.a == 1")) {
-            assertThat(Expressions.compile(rule, scope, ValueType.BOOLEAN).isTrue(values, Budget.ofRequest()))
+            assertThat(Expressions.compile(rule, scope, ValueType.BOOLEAN).isTrue(values, CostBudget.ofRequest()))
                     .as(rule)
                     .isTrue();
         }
@@ -209,7 +209,7 @@ final class ExpressionsTest {
         Scope scope = Scope.EMPTY.with("any", ValueType.ANY).withObjects();
 
         assertThat(Expressions.compile(text, scope, ValueType.ANY)
-                        .json(Map.of("any", ValueType.ANY.read(OBJECT)), Budget.ofRequest()))
+                        .json(Map.of("any", ValueType.ANY.read(OBJECT)), CostBudget.ofRequest()))
                 .isEqualTo(JsonMapper.shared().readTree(made));
     }
 }

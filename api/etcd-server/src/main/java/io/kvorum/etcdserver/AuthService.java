@@ -38,7 +38,7 @@ import io.etcd.jetcd.api.AuthenticateResponse;
 import io.etcd.jetcd.api.Permission;
 import io.grpc.stub.StreamObserver;
 import io.kvorum.engine.Accounts;
-import io.kvorum.engine.Allowance;
+import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.mvcc.AuthChange;
 import io.kvorum.mvcc.AuthProblem;
@@ -52,10 +52,10 @@ import java.util.function.Supplier;
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final EmbeddedStore store;
     private final Accounts accounts;
-    private final Headers headers;
-    private final Gate gate;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
 
-    AuthService(EmbeddedStore store, Headers headers, Gate gate) {
+    AuthService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate) {
         this.store = store;
         this.accounts = store.accounts();
         this.headers = headers;
@@ -69,8 +69,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private <T> void change(StreamObserver<T> caller, Supplier<AuthChange> change, Supplier<T> answer) {
-        Unary.answer(caller, () -> {
-            Allowance allowance = gate.pass().isRoot().allowance();
+        UnaryCalls.answer(caller, () -> {
+            AuthCheck allowance = gate.pass().isRoot().allowance();
             accounts.change(change.get(), allowance);
             return answer.get();
         });
@@ -94,7 +94,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             AuthState state = current();
             return AuthStatusResponse.newBuilder()
@@ -107,7 +107,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> caller) {
-        Unary.answer(
+        UnaryCalls.answer(
                 caller,
                 () -> AuthenticateResponse.newBuilder()
                         .setToken(accounts.authenticate(request.getName(), request.getPassword())
@@ -132,7 +132,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRootOr(request.getName());
             AuthUser user = current().users().get(request.getName());
             if (user == null) {
@@ -147,7 +147,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             return AuthUserListResponse.newBuilder()
                     .setHeader(headers.now())
@@ -207,7 +207,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRootOrHas(request.getRole());
             AuthRole role = current().roles().get(request.getRole());
             if (role == null) {
@@ -227,14 +227,14 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                             case WRITE -> Permission.Type.WRITE;
                             case READ_WRITE -> Permission.Type.READWRITE;
                         })
-                .setKey(Wire.text(permission.key()))
-                .setRangeEnd(Wire.text(permission.rangeEnd()))
+                .setKey(ProtoConverter.text(permission.key()))
+                .setRangeEnd(ProtoConverter.text(permission.rangeEnd()))
                 .build();
     }
 
     @Override
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             return AuthRoleListResponse.newBuilder()
                     .setHeader(headers.now())
@@ -260,7 +260,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 caller,
                 () -> {
                     if (!request.hasPerm()) {
-                        throw Problem.PERMISSION_NOT_GIVEN.exception();
+                        throw EtcdError.PERMISSION_NOT_GIVEN.exception();
                     }
                     return new AuthChange.GrantPermission(request.getName(), granted(request.getPerm()));
                 },
@@ -275,11 +275,12 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             case WRITE -> io.kvorum.mvcc.Permission.Kind.WRITE;
             case READWRITE -> io.kvorum.mvcc.Permission.Kind.READ_WRITE;
         };
-        if (permission.getKey().isEmpty() || Wire.isEmpty(Wire.range(permission.getKey(), permission.getRangeEnd()))) {
-            throw Problem.INVALID_MANAGEMENT.exception();
+        if (permission.getKey().isEmpty()
+                || ProtoConverter.isEmpty(ProtoConverter.range(permission.getKey(), permission.getRangeEnd()))) {
+            throw EtcdError.INVALID_MANAGEMENT.exception();
         }
         return new io.kvorum.mvcc.Permission(
-                kind, Wire.bytes(permission.getKey()), Wire.bytes(permission.getRangeEnd()));
+                kind, ProtoConverter.bytes(permission.getKey()), ProtoConverter.bytes(permission.getRangeEnd()));
     }
 
     @Override
@@ -288,7 +289,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 caller,
                 () -> new AuthChange.RevokePermission(
-                        request.getRole(), Wire.bytes(request.getKey()), Wire.bytes(request.getRangeEnd())),
+                        request.getRole(),
+                        ProtoConverter.bytes(request.getKey()),
+                        ProtoConverter.bytes(request.getRangeEnd())),
                 () -> AuthRoleRevokePermissionResponse.newBuilder()
                         .setHeader(headers.now())
                         .build());

@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -27,7 +27,7 @@ final class CallMetrics extends ServerStreamTracer.Factory {
         final LongAdder received = new LongAdder();
         final LongAdder sent = new LongAdder();
         /** From a call's first byte to its end. */
-        final Durations handling = new Durations(Duration.ofMillis(5), 11);
+        final DurationHistogram handling = new DurationHistogram(Duration.ofMillis(5), 11);
 
         private final AtomicLongArray ended = new AtomicLongArray(Status.Code.values().length);
 

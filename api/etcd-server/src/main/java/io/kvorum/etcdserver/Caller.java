@@ -43,26 +43,29 @@ record Caller(String token, String commonName) {
     /**
      * Records the client's credentials. Rejects calls without a required certificate, and require-leader calls while there is no leader.
      */
-    record Desk(LeaderWatch leader, boolean needsCertificate) implements ServerInterceptor {
+    record Desk(LeaderMonitor leader, boolean needsCertificate) implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String commonName = call.getAttributes().get(COMMON_NAME);
             if (needsCertificate && commonName == null) {
-                return refuse(call, Problem.NO_CERTIFICATE);
+                return refuse(call, EtcdError.NO_CERTIFICATE);
             }
             boolean wantsLeader = "true".equals(headers.get(NEEDS_LEADER));
             if (wantsLeader && !leader.hasLeader()) {
-                return refuse(call, Problem.NO_LEADER);
+                return refuse(call, EtcdError.NO_LEADER);
             }
             Caller caller = new Caller(token(headers), commonName == null ? "" : commonName);
             Context context = Context.current().withValue(KEY, caller);
             boolean isLed = wantsLeader && !call.getMethodDescriptor().getType().serverSendsOneMessage();
             return Contexts.interceptCall(
-                    context, call, headers, isLed ? (kept, said) -> LedCall.start(kept, leader, said, next) : next);
+                    context,
+                    call,
+                    headers,
+                    isLed ? (kept, said) -> RequireLeaderCall.start(kept, leader, said, next) : next);
         }
 
-        private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Problem problem) {
+        private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, EtcdError problem) {
             call.close(problem.exception().getStatus(), new Metadata());
             return new ServerCall.Listener<>() {};
         }

@@ -22,11 +22,11 @@ import java.util.random.RandomGenerator;
 /** etcd's Cluster service: membership. Thread-safe; calls block. */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final EmbeddedStore store;
-    private final Headers headers;
-    private final Gate gate;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
     private final RandomGenerator random;
 
-    ClusterService(EmbeddedStore store, Headers headers, Gate gate, RandomGenerator random) {
+    ClusterService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, RandomGenerator random) {
         this.store = store;
         this.headers = headers;
         this.gate = gate;
@@ -35,12 +35,12 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
             if (request.getPeerURLsCount() == 0) {
-                throw Problem.BAD_MEMBER_URLS.exception();
+                throw EtcdError.BAD_MEMBER_URLS.exception();
             }
             MemberId id = new MemberId(random.nextLong(1, Long.MAX_VALUE));
             ClusterMember added = store.members().add(id, request.getPeerURLsList(), request.getIsLearner());
@@ -54,7 +54,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
@@ -68,12 +68,12 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
             if (request.getPeerURLsCount() == 0) {
-                throw Problem.BAD_MEMBER_URLS.exception();
+                throw EtcdError.BAD_MEMBER_URLS.exception();
             }
             store.members().update(new MemberId(request.getID()), request.getPeerURLsList());
             return MemberUpdateResponse.newBuilder()
@@ -85,7 +85,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isAuthenticated();
             if (request.getLinearizable()) {
                 store.readBarrier();
@@ -99,7 +99,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();

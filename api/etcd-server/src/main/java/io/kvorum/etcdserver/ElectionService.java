@@ -31,22 +31,22 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private static final Duration LOOK_UP = Duration.ofMillis(500);
 
     private final EmbeddedStore store;
-    private final Headers headers;
-    private final Queue queue;
+    private final ResponseHeaders headers;
+    private final WaiterQueue queue;
 
-    ElectionService(EmbeddedStore store, Headers headers, Gate gate, RandomGenerator random) {
+    ElectionService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, RandomGenerator random) {
         this.store = store;
         this.headers = headers;
-        this.queue = new Queue(store, gate, random);
+        this.queue = new WaiterQueue(store, gate, random);
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> caller) {
-        Unary.answerAsClient(caller, () -> {
+        UnaryCalls.answerAsClient(caller, () -> {
             LeaseId lease = queue.lease(request.getLease());
-            Bytes name = Wire.bytes(request.getName());
-            Bytes value = Wire.bytes(request.getValue());
-            Queue.Place place = queue.enter(name, lease, value);
+            Bytes name = ProtoConverter.bytes(request.getName());
+            Bytes value = ProtoConverter.bytes(request.getValue());
+            WaiterQueue.Place place = queue.enter(name, lease, value);
             if (!place.isNew() && !place.value().equals(value)) {
                 proclaim(place.key(), place.created(), lease, value);
             }
@@ -55,7 +55,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                     .setHeader(headers.now())
                     .setLeader(LeaderKey.newBuilder()
                             .setName(request.getName())
-                            .setKey(Wire.text(place.key().bytes()))
+                            .setKey(ProtoConverter.text(place.key().bytes()))
                             .setRev(place.created().value())
                             .setLease(lease.value()))
                     .build();
@@ -64,38 +64,38 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private void proclaim(Key key, Revision created, LeaseId lease, Bytes value) {
         if (!queue.write(key, created, lease, value)) {
-            throw Problem.ELECTION_NOT_LEADER.exception();
+            throw EtcdError.ELECTION_NOT_LEADER.exception();
         }
     }
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> caller) {
-        Unary.answerAsClient(caller, () -> {
+        UnaryCalls.answerAsClient(caller, () -> {
             LeaderKey leader = given(request.hasLeader(), request.getLeader());
             proclaim(
-                    new Key(Wire.bytes(leader.getKey())),
+                    new Key(ProtoConverter.bytes(leader.getKey())),
                     new Revision(leader.getRev()),
                     new LeaseId(leader.getLease()),
-                    Wire.bytes(request.getValue()));
+                    ProtoConverter.bytes(request.getValue()));
             return ProclaimResponse.newBuilder().setHeader(headers.now()).build();
         });
     }
 
     private static LeaderKey given(boolean isGiven, LeaderKey leader) {
         if (!isGiven || leader.getKey().isEmpty()) {
-            throw Problem.LEADER_KEY_MISSING.exception();
+            throw EtcdError.LEADER_KEY_MISSING.exception();
         }
         return leader;
     }
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> caller) {
-        Unary.answerAsClient(caller, () -> {
-            KeyValue leader =
-                    queue.first(Wire.bytes(request.getName())).orElseThrow(Problem.ELECTION_NO_LEADER::exception);
+        UnaryCalls.answerAsClient(caller, () -> {
+            KeyValue leader = queue.first(ProtoConverter.bytes(request.getName()))
+                    .orElseThrow(EtcdError.ELECTION_NO_LEADER::exception);
             return LeaderResponse.newBuilder()
                     .setHeader(headers.now())
-                    .setKv(Wire.item(leader))
+                    .setKv(ProtoConverter.item(leader))
                     .build();
         });
     }
@@ -104,19 +104,19 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> caller) {
         ServerCallStreamObserver<LeaderResponse> stream = (ServerCallStreamObserver<LeaderResponse>) caller;
-        Unary.outliveCaller(caller);
+        UnaryCalls.outliveCaller(caller);
         try {
-            observe(Wire.bytes(request.getName()), stream);
+            observe(ProtoConverter.bytes(request.getName()), stream);
         } catch (StoreException e) {
-            caller.onError(Failures.answer(e));
+            caller.onError(ErrorTranslator.answer(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            caller.onError(Problem.STOPPED.exception());
+            caller.onError(EtcdError.STOPPED.exception());
         }
     }
 
     private void observe(Bytes name, ServerCallStreamObserver<LeaderResponse> caller) throws InterruptedException {
-        KeyRange all = KeyRange.prefix(new Key(Queue.prefix(name)));
+        KeyRange all = KeyRange.prefix(new Key(WaiterQueue.prefix(name)));
         Revision told = Revision.ZERO;
         while (!caller.isCancelled()) {
             Revision now = store.revision();
@@ -125,7 +125,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 told = leader.get().modified();
                 caller.onNext(LeaderResponse.newBuilder()
                         .setHeader(headers.at(now))
-                        .setKv(Wire.item(leader.get()))
+                        .setKv(ProtoConverter.item(leader.get()))
                         .build());
             }
             awaitChange(new WatchRequest(all, new Revision(now.value() + 1), false), caller);
@@ -148,9 +148,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> caller) {
-        Unary.answerAsClient(caller, () -> {
+        UnaryCalls.answerAsClient(caller, () -> {
             LeaderKey leader = given(request.hasLeader(), request.getLeader());
-            queue.leave(new Key(Wire.bytes(leader.getKey())), new Revision(leader.getRev()));
+            queue.leave(new Key(ProtoConverter.bytes(leader.getKey())), new Revision(leader.getRev()));
             return ResignResponse.newBuilder().setHeader(headers.now()).build();
         });
     }

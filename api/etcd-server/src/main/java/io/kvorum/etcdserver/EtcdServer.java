@@ -22,26 +22,27 @@ public final class EtcdServer implements AutoCloseable {
     private final EtcdServerConfig config;
     private final EmbeddedStore store;
     private final RandomGenerator random;
-    private final Pages pages;
+    private final HttpEndpoints pages;
     private final WatchMetrics watches = new WatchMetrics();
-    private final ApiPort port;
+    private final ClientListener port;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     public EtcdServer(EtcdServerConfig config, EmbeddedStore store, RandomGenerator random) {
         this.config = config;
         this.store = store;
         this.random = random;
-        var leader = new LeaderWatch(store::leadership, config.leaderLookEvery(), LOOKS_WITHOUT_LEADER);
+        var leader = new LeaderMonitor(store::leadership, config.leaderLookEvery(), LOOKS_WITHOUT_LEADER);
         var calls = new CallMetrics();
-        this.pages = Pages.of(new ServedEngine(store), calls, leader, watches, config.version());
-        this.port = new ApiPort(config, pages, calls, leader);
+        this.pages = HttpEndpoints.of(new EmbeddedBackend(store), calls, leader, watches, config.version());
+        this.port = new ClientListener(config, pages, calls, leader);
     }
 
     /** @throws java.io.UncheckedIOException when an address cannot be listened on */
     public void start() {
-        var served = new ServedEngine(store);
-        Headers headers = new Headers(served, config.clusterId());
-        Gate gate = new Gate(store.accounts()::state, store.accounts()::userOf, store.leases()::keysOf);
+        var served = new EmbeddedBackend(store);
+        ResponseHeaders headers = new ResponseHeaders(served, config.clusterId());
+        RequestAuthorizer gate =
+                new RequestAuthorizer(store.accounts()::state, store.accounts()::userOf, store.leases()::keysOf);
         port.start(
                 Stream.of(
                                 new KvService(store, headers, gate, port.calls()),

@@ -2,7 +2,7 @@ package io.kvorum.etcdserver;
 
 import io.grpc.ServerServiceDefinition;
 import io.kvorum.raft.MemberId;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.store.Store;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,8 +26,8 @@ public final class EtcdShim implements AutoCloseable {
     private final EtcdServerConfig config;
     private final Source source;
     private final Supplier<Optional<String>> changeOver;
-    private final List<OnDemandPort> ports = new ArrayList<>();
-    private @Nullable ApiPort api;
+    private final List<LazyStartProxy> ports = new ArrayList<>();
+    private @Nullable ClientListener api;
     private boolean isClosed;
 
     /**
@@ -38,7 +38,7 @@ public final class EtcdShim implements AutoCloseable {
      * @param content its current content
      */
     public record Source(
-            Store store, MemberId self, LongSupplier sizeBytes, Supplier<FrozenContent> content, Quota quota) {}
+            Store store, MemberId self, LongSupplier sizeBytes, Supplier<PointInTimeContent> content, Quota quota) {}
 
     /**
      * The storage quota.
@@ -61,11 +61,11 @@ public final class EtcdShim implements AutoCloseable {
     public void start() {
         try {
             for (InetSocketAddress address : config.listen()) {
-                ports.add(OnDemandPort.open(
+                ports.add(LazyStartProxy.open(
                         address, PATIENCE, () -> api().addresses().getFirst()));
             }
             for (InetSocketAddress address : config.healthListen()) {
-                ports.add(OnDemandPort.open(
+                ports.add(LazyStartProxy.open(
                         address, PATIENCE, () -> api().healthAddresses().getFirst()));
             }
         } catch (RuntimeException e) {
@@ -74,8 +74,8 @@ public final class EtcdShim implements AutoCloseable {
         }
     }
 
-    private synchronized ApiPort api() {
-        ApiPort running = api;
+    private synchronized ClientListener api() {
+        ClientListener running = api;
         if (isClosed) {
             throw new IllegalStateException("the etcd API is closed");
         }
@@ -86,31 +86,32 @@ public final class EtcdShim implements AutoCloseable {
         return running;
     }
 
-    private ApiPort started() {
-        var store = new ServedDatabase(source, config.names());
-        var leader = new LeaderWatch(store::leadership, config.leaderLookEvery(), EtcdServer.LOOKS_WITHOUT_LEADER);
+    private ClientListener started() {
+        var store = new SingleMemberBackend(source, config.names());
+        var leader = new LeaderMonitor(store::leadership, config.leaderLookEvery(), EtcdServer.LOOKS_WITHOUT_LEADER);
         var calls = new CallMetrics();
         var watches = new WatchMetrics();
-        var headers = new Headers(store, config.clusterId());
+        var headers = new ResponseHeaders(store, config.clusterId());
         EtcdServerConfig behind = config.listeningOn(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        var port = new ApiPort(behind, Pages.of(store, calls, leader, watches, config.version()), calls, leader);
+        var port = new ClientListener(
+                behind, HttpEndpoints.of(store, calls, leader, watches, config.version()), calls, leader);
         List<ServerServiceDefinition> services =
                 new ArrayList<>(new SingleMemberServices(store, headers, config.version()).all());
         services.add(new StoreKvService(source.store(), headers, port.calls()).bindService());
-        services.add(new WatchService(store, headers, Gate.open(), behind, watches).bindService());
-        port.start(services, new EtcdMethods(changeOver));
+        services.add(new WatchService(store, headers, RequestAuthorizer.open(), behind, watches).bindService());
+        port.start(services, new MigrationTrigger(changeOver));
         return port;
     }
 
     /** Returns the bound client addresses, with ephemeral ports resolved. */
     List<InetSocketAddress> addresses() {
-        return ports.stream().map(OnDemandPort::address).toList();
+        return ports.stream().map(LazyStartProxy::address).toList();
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        ports.forEach(OnDemandPort::close);
+        ports.forEach(LazyStartProxy::close);
         if (api != null) {
             api.close();
         }

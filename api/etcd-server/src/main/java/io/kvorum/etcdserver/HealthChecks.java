@@ -20,11 +20,11 @@ final class HealthChecks {
     private static final Operation.Range ONE_KEY =
             new Operation.Range(new KeyRange(Bytes.wrap(new byte[] {0}), null), Revision.ZERO, 1);
 
-    private final ServedStore store;
+    private final EtcdBackend store;
     private final LongAdder successes = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
-    HealthChecks(ServedStore store) {
+    HealthChecks(EtcdBackend store) {
         this.store = store;
     }
 
@@ -59,12 +59,13 @@ final class HealthChecks {
     }
 
     /** Serves {@code /health}. {@code exclude} names alarms to ignore; {@code serializable} skips the quorum check. */
-    Pages.Page health(QueryParameters query) {
+    HttpEndpoints.Page health(QueryParameters query) {
         boolean isLocal = query.first("serializable").orElse("").equals("true");
         String reason = reason(query.all("exclude"), isLocal);
         (reason.isEmpty() ? successes : failures).increment();
         String text = "{\"health\":\"%s\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason.replace("\"", "\\\""));
-        return new Pages.Page(reason.isEmpty() ? 200 : 503, Pages.TEXT, reason.isEmpty() ? text : text + "\n");
+        return new HttpEndpoints.Page(
+                reason.isEmpty() ? 200 : 503, HttpEndpoints.TEXT, reason.isEmpty() ? text : text + "\n");
     }
 
     /** Empty when all is well. */
@@ -94,7 +95,7 @@ final class HealthChecks {
     }
 
     /** {@code /livez}, {@code /readyz}, and each of their checks below them; empty for any other path. */
-    Optional<Pages.Page> probe(String path, QueryParameters query) {
+    Optional<HttpEndpoints.Page> probe(String path, QueryParameters query) {
         String[] names = path.split("/", -1);
         List<Check> checks = names.length == 2 || names.length == 3 ? checksOf(names[1]) : List.of();
         if (names.length == 3) {
@@ -113,7 +114,7 @@ final class HealthChecks {
                         query));
     }
 
-    private Pages.Page run(List<Check> checks, QueryParameters query) {
+    private HttpEndpoints.Page run(List<Check> checks, QueryParameters query) {
         List<String> lines = new ArrayList<>();
         boolean hasFailed = false;
         for (Check check : checks) {
@@ -123,10 +124,10 @@ final class HealthChecks {
                     .orElse("[+]%s ok\n".formatted(check.text)));
         }
         if (hasFailed) {
-            return new Pages.Page(503, Pages.TEXT, String.join("", lines) + "\n");
+            return new HttpEndpoints.Page(503, HttpEndpoints.TEXT, String.join("", lines) + "\n");
         }
         boolean isVerbose = query.first("verbose").isPresent();
-        return new Pages.Page(200, Pages.TEXT, (isVerbose ? String.join("", lines) : "") + "ok\n");
+        return new HttpEndpoints.Page(200, HttpEndpoints.TEXT, (isVerbose ? String.join("", lines) : "") + "ok\n");
     }
 
     private Optional<String> failure(Check check) {
@@ -154,7 +155,7 @@ final class HealthChecks {
             var ignored = store.range(ONE_KEY, consistency);
             return Optional.empty();
         } catch (StoreException e) {
-            String text = Failures.answer(e).getStatus().getDescription();
+            String text = ErrorTranslator.answer(e).getStatus().getDescription();
             return Optional.of(text == null ? e.getClass().getSimpleName() : text);
         }
     }

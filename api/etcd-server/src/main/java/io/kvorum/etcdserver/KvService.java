@@ -13,13 +13,13 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
-import io.kvorum.engine.Allowance;
+import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.Revisioned;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,12 +29,12 @@ import java.util.concurrent.Executor;
 /** etcd's KV service. Thread-safe; calls other than {@link #put} block. */
 final class KvService extends KVGrpc.KVImplBase {
     private final EmbeddedStore store;
-    private final Headers headers;
-    private final Gate gate;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
     private final Executor waiting;
 
     /** @param waiting runs puts that have to wait */
-    KvService(EmbeddedStore store, Headers headers, Gate gate, Executor waiting) {
+    KvService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, Executor waiting) {
         this.waiting = waiting;
         this.store = store;
         this.headers = headers;
@@ -43,21 +43,21 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
-        Unary.answer(caller, () -> {
-            Operation.Range range = Requests.range(request);
+        UnaryCalls.answer(caller, () -> {
+            Operation.Range range = KvRequests.range(request);
             gate.pass().reads(range.range());
-            Answered<Answer.OfRange> answered =
+            Revisioned<OperationResult.OfRange> answered =
                     store.range(range, request.getSerializable() ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE);
-            return new Answers(headers.at(answered.revision()), false).range(answered.answer());
+            return new KvResponses(headers.at(answered.revision()), false).range(answered.answer());
         });
     }
 
     /** Runs on a network thread without blocking it: handing a put to another thread costs a fifth more CPU time. */
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-        Unary.answerLater(caller, () -> {
-            Operation.Put put = Requests.put(request);
-            Optional<CompletableFuture<Answered<Answer.OfTxn>>> begun =
+        UnaryCalls.answerLater(caller, () -> {
+            Operation.Put put = KvRequests.put(request);
+            Optional<CompletableFuture<Revisioned<OperationResult.OfTxn>>> begun =
                     gate.isOpen() ? store.putWithoutWaiting(put) : Optional.empty();
             return begun.orElseGet(() -> CompletableFuture.supplyAsync(
                             () -> run(alone(put)), Context.currentContextExecutor(waiting)))
@@ -65,55 +65,57 @@ final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    private PutResponse putAnswer(Answered<Answer.OfTxn> answered) {
-        Answer.OfPut put = (Answer.OfPut) answered.answer().answers().getFirst();
-        return new Answers(headers.at(answered.revision()), true).put(put);
+    private PutResponse putAnswer(Revisioned<OperationResult.OfTxn> answered) {
+        OperationResult.OfPut put =
+                (OperationResult.OfPut) answered.answer().answers().getFirst();
+        return new KvResponses(headers.at(answered.revision()), true).put(put);
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> caller) {
-        Unary.answer(caller, () -> {
-            Answered<Answer.OfTxn> answered = run(alone(Requests.delete(request)));
-            Answer.OfDelete delete =
-                    (Answer.OfDelete) answered.answer().answers().getFirst();
-            return new Answers(headers.at(answered.revision()), true).delete(delete);
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.delete(request)));
+            OperationResult.OfDelete delete =
+                    (OperationResult.OfDelete) answered.answer().answers().getFirst();
+            return new KvResponses(headers.at(answered.revision()), true).delete(delete);
         });
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> caller) {
-        Unary.answer(caller, () -> {
-            Operation.Txn txn = Requests.txn(request);
-            Answered<Answer.OfTxn> answered = Requests.isSerializable(request) ? readLocally(txn) : run(txn);
-            return new Answers(headers.at(answered.revision()), Answers.writes(answered.answer()))
+        UnaryCalls.answer(caller, () -> {
+            Operation.Txn txn = KvRequests.txn(request);
+            Revisioned<OperationResult.OfTxn> answered =
+                    KvRequests.isSerializable(request) ? readLocally(txn) : run(txn);
+            return new KvResponses(headers.at(answered.revision()), KvResponses.writes(answered.answer()))
                     .txn(answered.answer());
         });
     }
 
     /** All reads use one revision. */
-    private Answered<Answer.OfTxn> readLocally(Operation.Txn txn) {
+    private Revisioned<OperationResult.OfTxn> readLocally(Operation.Txn txn) {
         gate.pass().runs(txn);
         Revision now = store.revision();
-        List<Answer> answers = new ArrayList<>();
+        List<OperationResult> answers = new ArrayList<>();
         for (Operation operation : txn.success()) {
-            Operation.Range range = Requests.at((Operation.Range) operation, now);
+            Operation.Range range = KvRequests.at((Operation.Range) operation, now);
             answers.add(store.range(range, Consistency.SERIALIZABLE).answer());
         }
-        return new Answered<>(now, new Answer.OfTxn(true, answers));
+        return new Revisioned<>(now, new OperationResult.OfTxn(true, answers));
     }
 
     private static Operation.Txn alone(Operation operation) {
         return new Operation.Txn(List.of(), List.of(operation), List.of());
     }
 
-    private Answered<Answer.OfTxn> run(Operation.Txn txn) {
+    private Revisioned<OperationResult.OfTxn> run(Operation.Txn txn) {
         return store.txn(txn, gate.pass().runs(txn).allowance());
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> caller) {
-        Unary.answer(caller, () -> {
-            Allowance allowance = gate.pass().isRoot().allowance();
+        UnaryCalls.answer(caller, () -> {
+            AuthCheck allowance = gate.pass().isRoot().allowance();
             Revision revision = new Revision(Math.max(0, request.getRevision()));
             if (request.getPhysical()) {
                 store.compactPhysically(revision, allowance);

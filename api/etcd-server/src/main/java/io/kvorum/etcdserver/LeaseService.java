@@ -26,11 +26,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final long MOST_SECONDS = 9_000_000_000L;
 
     private final EmbeddedStore store;
-    private final Headers headers;
-    private final Gate gate;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
     private final RandomGenerator random;
 
-    LeaseService(EmbeddedStore store, Headers headers, Gate gate, RandomGenerator random) {
+    LeaseService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, RandomGenerator random) {
         this.store = store;
         this.headers = headers;
         this.gate = gate;
@@ -39,9 +39,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             if (request.getTTL() > MOST_SECONDS) {
-                throw Problem.LEASE_TOO_LONG.exception();
+                throw EtcdError.LEASE_TOO_LONG.exception();
             }
             LeaseId id = request.getID() == 0 ? fresh() : new LeaseId(request.getID());
             long granted = store.leases()
@@ -60,7 +60,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             LeaseId id = new LeaseId(request.getID());
             store.leases()
                     .revoke(id, gate.pass().isAuthenticated().writesKeysOf(id).allowance());
@@ -70,7 +70,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> caller) {
-        Unary.outliveCaller(caller);
+        UnaryCalls.outliveCaller(caller);
         return new StreamObserver<>() {
             private boolean isOver;
 
@@ -83,7 +83,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                     caller.onNext(keepAlive(new LeaseId(request.getID())));
                 } catch (RuntimeException e) {
                     isOver = true;
-                    caller.onError(Failures.answer(e));
+                    caller.onError(ErrorTranslator.answer(e));
                 }
             }
 
@@ -121,8 +121,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> caller) {
-        Unary.answer(caller, () -> {
-            Gate.Pass pass = gate.pass().isAuthenticated();
+        UnaryCalls.answer(caller, () -> {
+            RequestAuthorizer.Pass pass = gate.pass().isAuthenticated();
             LeaseTimeToLiveResponse.Builder built = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(headers.now())
                     .setID(request.getID());
@@ -131,7 +131,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 built.setTTL(state.remainingSeconds()).setGrantedTTL(state.grantedSeconds());
                 if (request.getKeys()) {
                     pass.readsKeys(state.keys());
-                    state.keys().forEach(key -> built.addKeys(Wire.text(key.bytes())));
+                    state.keys().forEach(key -> built.addKeys(ProtoConverter.text(key.bytes())));
                 }
             } catch (StoreException.LeaseNotFound e) {
                 built.setTTL(-1);
@@ -142,7 +142,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             List<LeaseId> leases = store.leases().all();
             gate.pass().isAuthenticated().readsKeysOf(leases);
             LeaseLeasesResponse.Builder built = LeaseLeasesResponse.newBuilder().setHeader(headers.now());

@@ -18,41 +18,41 @@ import java.util.random.RandomGenerator;
 /** etcd's Lock service. Thread-safe; a call blocks until the lock is acquired. */
 final class LockService extends LockGrpc.LockImplBase {
     private final EmbeddedStore store;
-    private final Headers headers;
-    private final Gate gate;
-    private final Queue queue;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
+    private final WaiterQueue queue;
 
-    LockService(EmbeddedStore store, Headers headers, Gate gate, RandomGenerator random) {
+    LockService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, RandomGenerator random) {
         this.store = store;
         this.headers = headers;
         this.gate = gate;
-        this.queue = new Queue(store, gate, random);
+        this.queue = new WaiterQueue(store, gate, random);
     }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> caller) {
-        Unary.answerAsClient(caller, () -> {
+        UnaryCalls.answerAsClient(caller, () -> {
             LeaseId lease = queue.lease(request.getLease());
-            Bytes name = Wire.bytes(request.getName());
-            Queue.Place place = queue.enter(name, lease, Bytes.EMPTY);
+            Bytes name = ProtoConverter.bytes(request.getName());
+            WaiterQueue.Place place = queue.enter(name, lease, Bytes.EMPTY);
             queue.awaitTurn(name, place);
             if (!queue.isHeld(place)) {
-                throw Problem.SESSION_EXPIRED.exception();
+                throw EtcdError.SESSION_EXPIRED.exception();
             }
             return LockResponse.newBuilder()
                     .setHeader(headers.now())
-                    .setKey(Wire.text(place.key().bytes()))
+                    .setKey(ProtoConverter.text(place.key().bytes()))
                     .build();
         });
     }
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> caller) {
-        Unary.answerAsClient(caller, () -> {
+        UnaryCalls.answerAsClient(caller, () -> {
             if (request.getKey().isEmpty()) {
-                throw Problem.EMPTY_KEY.exception();
+                throw EtcdError.EMPTY_KEY.exception();
             }
-            KeyRange key = KeyRange.single(new Key(Wire.bytes(request.getKey())));
+            KeyRange key = KeyRange.single(new Key(ProtoConverter.bytes(request.getKey())));
             Operation.Txn txn = new Operation.Txn(List.of(), List.of(new Operation.DeleteRange(key, false)), List.of());
             var answered = store.txn(txn, gate.pass().runs(txn).allowance());
             return UnlockResponse.newBuilder()

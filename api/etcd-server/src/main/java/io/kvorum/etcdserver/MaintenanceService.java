@@ -19,9 +19,9 @@ import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.kvorum.engine.Allowance;
+import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.Upkeep;
+import io.kvorum.engine.Maintenance;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.raft.MemberId;
@@ -30,25 +30,25 @@ import java.util.List;
 /** etcd's Maintenance service. Thread-safe; calls block. */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final EmbeddedStore store;
-    private final Headers headers;
-    private final Gate gate;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
     private final String version;
-    private final ServedStore served;
+    private final EtcdBackend served;
     private final SnapshotStream snapshots;
 
-    MaintenanceService(EmbeddedStore store, Headers headers, Gate gate, String version) {
+    MaintenanceService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, String version) {
         this.store = store;
         this.headers = headers;
         this.gate = gate;
         this.version = version;
-        this.served = new ServedEngine(store);
+        this.served = new EmbeddedBackend(store);
         this.snapshots = new SnapshotStream(served, version);
     }
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> caller) {
-        Unary.answer(caller, () -> {
-            Gate.Pass pass = gate.pass().isAuthenticated();
+        UnaryCalls.answer(caller, () -> {
+            RequestAuthorizer.Pass pass = gate.pass().isAuthenticated();
             List<Alarm> concerned = switch (request.getAction()) {
                 case GET, UNRECOGNIZED ->
                     AlarmMessages.meant(request, store.upkeep().alarms());
@@ -59,7 +59,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         });
     }
 
-    private List<Alarm> activate(AlarmRequest request, Allowance allowance) {
+    private List<Alarm> activate(AlarmRequest request, AuthCheck allowance) {
         Alarm alarm = new Alarm(request.getMemberID(), AlarmMessages.kind(request.getAlarm()));
         if (alarm.kind() == Alarm.Kind.NONE) {
             return List.of();
@@ -68,7 +68,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         return List.of(alarm);
     }
 
-    private List<Alarm> deactivate(AlarmRequest request, Allowance allowance) {
+    private List<Alarm> deactivate(AlarmRequest request, AuthCheck allowance) {
         List<Alarm> ended = AlarmMessages.meant(request, store.upkeep().alarms());
         ended.forEach(alarm -> store.upkeep().end(alarm, allowance));
         return ended;
@@ -76,15 +76,15 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isAuthenticated();
-            return MemberReport.of(served, headers, version);
+            return StatusResponses.of(served, headers, version);
         });
     }
 
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             store.upkeep().defragment();
             return DefragmentResponse.getDefaultInstance();
@@ -93,7 +93,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             return HashResponse.newBuilder()
                     .setHeader(headers.now())
@@ -104,9 +104,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
-            Upkeep.HistoryHash hash = store.upkeep().hashHistory(new Revision(Math.max(0, request.getRevision())));
+            Maintenance.HistoryHash hash = store.upkeep().hashHistory(new Revision(Math.max(0, request.getRevision())));
             return HashKVResponse.newBuilder()
                     .setHeader(headers.at(hash.newest()))
                     .setHash(hash.hash())
@@ -125,13 +125,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             gate.pass().isRoot();
             snapshots.serve((ServerCallStreamObserver<SnapshotResponse>) caller, headers::now);
         } catch (RuntimeException e) {
-            caller.onError(Failures.answer(e));
+            caller.onError(ErrorTranslator.answer(e));
         }
     }
 
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             store.upkeep().moveLeader(new MemberId(request.getTargetID()));
             return MoveLeaderResponse.newBuilder().setHeader(headers.now()).build();
@@ -141,13 +141,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** There is no older version to go to. */
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
             if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
-                throw Problem.NO_DOWNGRADE.exception();
+                throw EtcdError.NO_DOWNGRADE.exception();
             }
             boolean isVersion = request.getVersion().matches("[0-9]+\\.[0-9]+(\\.[0-9]+)?");
-            throw (isVersion ? Problem.BAD_DOWNGRADE_TARGET : Problem.BAD_DOWNGRADE_VERSION).exception();
+            throw (isVersion ? EtcdError.BAD_DOWNGRADE_TARGET : EtcdError.BAD_DOWNGRADE_VERSION).exception();
         });
     }
 }

@@ -22,14 +22,14 @@ final class Metrics {
     private static final List<Status.Code> LOST =
             List.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.UNKNOWN, Status.Code.INTERNAL);
 
-    private final ServedStore store;
+    private final EtcdBackend store;
     private final Sources sources;
     private final String version;
 
     /** The sources of the metrics that the store does not provide. */
-    record Sources(HealthChecks health, CallMetrics calls, LeaderWatch leader, WatchMetrics watches) {}
+    record Sources(HealthChecks health, CallMetrics calls, LeaderMonitor leader, WatchMetrics watches) {}
 
-    Metrics(ServedStore store, Sources sources, String version) {
+    Metrics(EtcdBackend store, Sources sources, String version) {
         this.store = store;
         this.sources = sources;
         this.version = version;

@@ -1,6 +1,6 @@
 package io.kvorum.etcdserver;
 
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import java.math.BigDecimal;
 
 /**
@@ -34,9 +34,9 @@ final class MetricsText {
     }
 
     /** @param labels without braces; empty for none */
-    void histogram(String name, String labels, Durations durations) {
+    void histogram(String name, String labels, DurationHistogram durations) {
         long all = 0;
-        for (Durations.Bucket bucket : durations.buckets()) {
+        for (DurationHistogram.Bucket bucket : durations.buckets()) {
             String bound = Double.isInfinite(bucket.seconds()) ? "+Inf" : plain(bucket.seconds());
             line(name + "_bucket", (labels.isEmpty() ? "" : labels + ",") + "le=\"" + bound + "\"", bucket.count());
             all = bucket.count();

@@ -86,7 +86,7 @@ final class ResponseBudget implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            super.close(isRejected ? Problem.TOO_MANY_REQUESTS.exception().getStatus() : status, trailers);
+            super.close(isRejected ? EtcdError.TOO_MANY_REQUESTS.exception().getStatus() : status, trailers);
         }
 
         void release() {

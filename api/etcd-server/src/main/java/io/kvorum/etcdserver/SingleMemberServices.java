@@ -21,7 +21,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.snapshot.EtcdBucket;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import java.util.List;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -31,12 +31,12 @@ import java.util.zip.CRC32C;
  * calls block.
  */
 final class SingleMemberServices {
-    private final ServedDatabase store;
-    private final Headers headers;
+    private final SingleMemberBackend store;
+    private final ResponseHeaders headers;
     private final String version;
     private final SnapshotStream snapshots;
 
-    SingleMemberServices(ServedDatabase store, Headers headers, String version) {
+    SingleMemberServices(SingleMemberBackend store, ResponseHeaders headers, String version) {
         this.store = store;
         this.headers = headers;
         this.version = version;
@@ -51,7 +51,8 @@ final class SingleMemberServices {
             ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method, Function<Q, A> answer) {
         service.addMethod(
                 method,
-                ServerCalls.asyncUnaryCall((request, caller) -> Unary.answer(caller, () -> answer.apply(request))));
+                ServerCalls.asyncUnaryCall(
+                        (request, caller) -> UnaryCalls.answer(caller, () -> answer.apply(request))));
     }
 
     private ServerServiceDefinition cluster() {
@@ -70,19 +71,19 @@ final class SingleMemberServices {
 
     private ServerServiceDefinition maintenance() {
         var service = ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME);
-        add(service, MaintenanceGrpc.getStatusMethod(), _ -> MemberReport.of(store, headers, version));
+        add(service, MaintenanceGrpc.getStatusMethod(), _ -> StatusResponses.of(store, headers, version));
         add(service, MaintenanceGrpc.getAlarmMethod(), this::alarms);
         // the store reclaims space automatically
         add(service, MaintenanceGrpc.getDefragmentMethod(), _ -> DefragmentResponse.getDefaultInstance());
         add(service, MaintenanceGrpc.getHashKVMethod(), this::hash);
         add(service, MaintenanceGrpc.getMoveLeaderMethod(), _ -> {
-            throw Problem.BAD_TRANSFEREE.exception();
+            throw EtcdError.BAD_TRANSFEREE.exception();
         });
         service.addMethod(MaintenanceGrpc.getSnapshotMethod(), ServerCalls.asyncServerStreamingCall((_, caller) -> {
             try {
                 snapshots.serve((ServerCallStreamObserver<io.etcd.jetcd.api.SnapshotResponse>) caller, headers::now);
             } catch (RuntimeException e) {
-                caller.onError(Failures.answer(e));
+                caller.onError(ErrorTranslator.answer(e));
             }
         }));
         return service.build();
@@ -103,7 +104,7 @@ final class SingleMemberServices {
     /** There is no other member whose hash it could be held against, but the same content has the same one. */
     private HashKVResponse hash(HashKVRequest request) {
         var hash = new CRC32C();
-        try (FrozenContent content = store.freeze()) {
+        try (PointInTimeContent content = store.freeze()) {
             content.scan(EtcdBucket.KEY, (key, value) -> {
                 hash.update(key.asReadOnlyBuffer());
                 hash.update(value.asReadOnlyBuffer());
@@ -144,7 +145,7 @@ final class SingleMemberServices {
                         .setAuthRevision(1)
                         .build());
         add(service, AuthGrpc.getAuthenticateMethod(), _ -> {
-            throw Problem.AUTH_NOT_ENABLED.exception();
+            throw EtcdError.AUTH_NOT_ENABLED.exception();
         });
         add(
                 service,

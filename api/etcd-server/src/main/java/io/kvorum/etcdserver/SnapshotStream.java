@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.SnapshotResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,11 +37,11 @@ final class SnapshotStream {
     /** Disk space that must stay free for the store. */
     private static final long SPARE_BYTES = 64 << 20;
 
-    private final ServedStore store;
+    private final EtcdBackend store;
     private final String version;
     private final Semaphore turns = new Semaphore(MOST_AT_ONCE);
 
-    SnapshotStream(ServedStore store, String version) {
+    SnapshotStream(EtcdBackend store, String version) {
         this.store = store;
         this.version = version;
     }
@@ -49,7 +49,7 @@ final class SnapshotStream {
     /** Returns immediately, because gRPC signals readiness on the calling thread. */
     void serve(ServerCallStreamObserver<SnapshotResponse> caller, Supplier<ResponseHeader> header) {
         if (!turns.tryAcquire()) {
-            throw Problem.TOO_MANY_REQUESTS.exception();
+            throw EtcdError.TOO_MANY_REQUESTS.exception();
         }
         // Wakes the stream at readiness and at the client's leaving; one permit is enough for both.
         Semaphore bell = new Semaphore(0);
@@ -64,7 +64,7 @@ final class SnapshotStream {
             } catch (RuntimeException e) {
                 log.atWarn().setCause(e).log("failed to stream a snapshot");
                 if (!caller.isCancelled()) {
-                    caller.onError(Failures.answer(e));
+                    caller.onError(ErrorTranslator.answer(e));
                 }
             } finally {
                 turns.release();
@@ -87,7 +87,7 @@ final class SnapshotStream {
     }
 
     private Path write() throws IOException {
-        try (FrozenContent state = store.freeze()) {
+        try (PointInTimeContent state = store.freeze()) {
             long room = Files.getFileStore(state.scratch()).getUsableSpace();
             long needed = state.sizeBytes() + SPARE_BYTES;
             if (room < needed) {
@@ -149,7 +149,7 @@ final class SnapshotStream {
             return !caller.isCancelled();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            StatusRuntimeException stopped = Problem.STOPPED.exception();
+            StatusRuntimeException stopped = EtcdError.STOPPED.exception();
             stopped.initCause(e);
             throw stopped;
         }

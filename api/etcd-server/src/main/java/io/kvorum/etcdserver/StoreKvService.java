@@ -13,11 +13,11 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.stub.StreamObserver;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.util.List;
@@ -28,11 +28,11 @@ import java.util.stream.Stream;
 /** etcd's KV service on any store, without users and leases. Thread-safe; calls other than {@link #put} block. */
 final class StoreKvService extends KVGrpc.KVImplBase {
     private final Store store;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final Executor waiting;
 
     /** @param waiting runs puts, which come on a network thread */
-    StoreKvService(Store store, Headers headers, Executor waiting) {
+    StoreKvService(Store store, ResponseHeaders headers, Executor waiting) {
         this.store = store;
         this.headers = headers;
         this.waiting = waiting;
@@ -40,20 +40,21 @@ final class StoreKvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
-        Unary.answer(caller, () -> {
-            Answered<Answer.OfRange> answered = store.range(Requests.range(request), Consistency.LINEARIZABLE);
-            return new Answers(headers.at(answered.revision()), false).range(answered.answer());
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfRange> answered =
+                    store.range(KvRequests.range(request), Consistency.LINEARIZABLE);
+            return new KvResponses(headers.at(answered.revision()), false).range(answered.answer());
         });
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-        Unary.answerLater(
+        UnaryCalls.answerLater(
                 caller,
                 () -> CompletableFuture.supplyAsync(
                         () -> {
-                            Answered<Answer.OfTxn> answered = run(alone(Requests.put(request)));
-                            return new Answers(headers.at(answered.revision()), true).put((Answer.OfPut)
+                            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.put(request)));
+                            return new KvResponses(headers.at(answered.revision()), true).put((OperationResult.OfPut)
                                     answered.answer().answers().getFirst());
                         },
                         waiting));
@@ -61,18 +62,18 @@ final class StoreKvService extends KVGrpc.KVImplBase {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> caller) {
-        Unary.answer(caller, () -> {
-            Answered<Answer.OfTxn> answered = run(alone(Requests.delete(request)));
-            return new Answers(headers.at(answered.revision()), true)
-                    .delete((Answer.OfDelete) answered.answer().answers().getFirst());
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.delete(request)));
+            return new KvResponses(headers.at(answered.revision()), true).delete((OperationResult.OfDelete)
+                    answered.answer().answers().getFirst());
         });
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> caller) {
-        Unary.answer(caller, () -> {
-            Answered<Answer.OfTxn> answered = run(Requests.txn(request));
-            return new Answers(headers.at(answered.revision()), Answers.writes(answered.answer()))
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfTxn> answered = run(KvRequests.txn(request));
+            return new KvResponses(headers.at(answered.revision()), KvResponses.writes(answered.answer()))
                     .txn(answered.answer());
         });
     }
@@ -81,7 +82,7 @@ final class StoreKvService extends KVGrpc.KVImplBase {
         return new Operation.Txn(List.of(), List.of(operation), List.of());
     }
 
-    private Answered<Answer.OfTxn> run(Operation.Txn txn) {
+    private Revisioned<OperationResult.OfTxn> run(Operation.Txn txn) {
         if (hasLease(txn)) {
             throw new StoreException.LeaseNotFound();
         }
@@ -100,7 +101,7 @@ final class StoreKvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> caller) {
-        Unary.answer(caller, () -> {
+        UnaryCalls.answer(caller, () -> {
             store.compact(new Revision(Math.max(0, request.getRevision())));
             return CompactionResponse.newBuilder().setHeader(headers.now()).build();
         });

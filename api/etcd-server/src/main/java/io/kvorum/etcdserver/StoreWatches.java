@@ -1,7 +1,7 @@
 package io.kvorum.etcdserver;
 
 import io.kvorum.engine.OpenWatch;
-import io.kvorum.engine.WatchNews;
+import io.kvorum.engine.WatchUpdate;
 import io.kvorum.engine.Watches;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
@@ -23,7 +23,7 @@ final class StoreWatches<T> implements Watches<T> {
     private static final int MOST_WAITING = 2;
 
     private final Store store;
-    private final BlockingQueue<Supplier<WatchNews<T>>> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Supplier<WatchUpdate<T>>> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
     private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
@@ -47,11 +47,11 @@ final class StoreWatches<T> implements Watches<T> {
                 while (!isOver) {
                     var batch = stream.next(LOOK_EVERY);
                     if (batch.isPresent()) {
-                        handOver(() -> new WatchNews.Happened<>(reader, batch.get()));
+                        handOver(() -> new WatchUpdate.Happened<>(reader, batch.get()));
                     }
                 }
             } catch (StoreException.Compacted e) {
-                handOver(() -> new WatchNews.Overtaken<>(reader, e.compacted()));
+                handOver(() -> new WatchUpdate.Overtaken<>(reader, e.compacted()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException e) {
@@ -61,7 +61,7 @@ final class StoreWatches<T> implements Watches<T> {
             }
         }
 
-        private void handOver(Supplier<WatchNews<T>> news) {
+        private void handOver(Supplier<WatchUpdate<T>> news) {
             try {
                 boolean isTaken = false;
                 while (!isTaken && !isOver) {
@@ -102,8 +102,8 @@ final class StoreWatches<T> implements Watches<T> {
     }
 
     @Override
-    public Optional<WatchNews<T>> next(Duration patience) throws InterruptedException {
-        Supplier<WatchNews<T>> next = isClosed ? null : waiting.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+    public Optional<WatchUpdate<T>> next(Duration patience) throws InterruptedException {
+        Supplier<WatchUpdate<T>> next = isClosed ? null : waiting.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
         if (isClosed) {
             throw closed();
         }

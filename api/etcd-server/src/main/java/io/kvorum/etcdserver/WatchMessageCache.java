@@ -10,13 +10,13 @@ final class WatchMessageCache {
     private static final int MOST_KEPT = 64;
 
     private final WatchResponses responses;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final int mostBytes;
     private final IdentityHashMap<io.kvorum.mvcc.Event, Event> kept = new IdentityHashMap<>();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
     /** @param mostBytes the maximum size of a fragment's events */
-    WatchMessageCache(WatchResponses responses, Headers headers, int mostBytes) {
+    WatchMessageCache(WatchResponses responses, ResponseHeaders headers, int mostBytes) {
         this.responses = responses;
         this.headers = headers;
         this.mostBytes = mostBytes;
@@ -45,7 +45,7 @@ final class WatchMessageCache {
         if (kept.size() >= MOST_KEPT) {
             kept.clear();
         }
-        Event made = Wire.event(event);
+        Event made = ProtoConverter.event(event);
         kept.put(event, made);
         return made;
     }

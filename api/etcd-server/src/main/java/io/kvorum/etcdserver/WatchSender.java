@@ -1,6 +1,6 @@
 package io.kvorum.etcdserver;
 
-import io.kvorum.engine.WatchNews;
+import io.kvorum.engine.WatchUpdate;
 import io.kvorum.engine.Watches;
 import io.kvorum.model.Revision;
 import java.time.Duration;
@@ -18,8 +18,8 @@ final class WatchSender {
     /** Yields after this many deliveries, so that other calls get CPU time. */
     private static final int DELIVERIES_A_TURN = 64;
 
-    private final Watches<ServedWatch> group;
-    private final Collection<ServedWatch> watches;
+    private final Watches<StreamWatch> group;
+    private final Collection<StreamWatch> watches;
     private final WatchMessageCache messages;
     private final long noticeNanos;
     private final Listener listener;
@@ -34,12 +34,12 @@ final class WatchSender {
      * @param failed called when all watches fail
      */
     record Listener(
-            Runnable progressed, BiConsumer<ServedWatch, Revision> overtaken, Consumer<RuntimeException> failed) {}
+            Runnable progressed, BiConsumer<StreamWatch, Revision> overtaken, Consumer<RuntimeException> failed) {}
 
     /** @param noticeEvery the interval of progress notifications */
     WatchSender(
-            Watches<ServedWatch> group,
-            Collection<ServedWatch> watches,
+            Watches<StreamWatch> group,
+            Collection<StreamWatch> watches,
             WatchMessageCache messages,
             Duration noticeEvery,
             Listener listener) {
@@ -76,15 +76,15 @@ final class WatchSender {
     }
 
     private void deliverNext() throws InterruptedException {
-        Optional<WatchNews<ServedWatch>> news = group.next(Duration.ZERO);
+        Optional<WatchUpdate<StreamWatch>> news = group.next(Duration.ZERO);
         if (news.isEmpty()) {
             messages.clear();
             news = group.next(Duration.ofNanos(Math.max(1, nextLook - System.nanoTime())));
         }
         if (news.isPresent()) {
             switch (news.get()) {
-                case WatchNews.Happened<ServedWatch>(ServedWatch watch, var batch) -> watch.deliver(batch, messages);
-                case WatchNews.Overtaken<ServedWatch>(ServedWatch watch, Revision compacted) ->
+                case WatchUpdate.Happened<StreamWatch>(StreamWatch watch, var batch) -> watch.deliver(batch, messages);
+                case WatchUpdate.Overtaken<StreamWatch>(StreamWatch watch, Revision compacted) ->
                     listener.overtaken().accept(watch, compacted);
             }
             listener.progressed().run();
@@ -96,7 +96,7 @@ final class WatchSender {
 
     private void giveNotice() {
         long soonest = noticeNanos;
-        for (ServedWatch watch : watches) {
+        for (StreamWatch watch : watches) {
             if (watch.noticeIn(noticeNanos) <= 0) {
                 watch.giveNotice();
             }

@@ -8,13 +8,18 @@ import io.grpc.stub.StreamObserver;
 
 /** etcd's Watch service: many watches on one stream. Thread-safe. */
 final class WatchService extends WatchGrpc.WatchImplBase {
-    private final ServedStore store;
-    private final Headers headers;
-    private final Gate gate;
+    private final EtcdBackend store;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
     private final EtcdServerConfig config;
     private final WatchMetrics metrics;
 
-    WatchService(ServedStore store, Headers headers, Gate gate, EtcdServerConfig config, WatchMetrics metrics) {
+    WatchService(
+            EtcdBackend store,
+            ResponseHeaders headers,
+            RequestAuthorizer gate,
+            EtcdServerConfig config,
+            WatchMetrics metrics) {
         this.store = store;
         this.headers = headers;
         this.gate = gate;

@@ -27,23 +27,23 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     private static final String DUPLICATE = "mvcc: duplicate watch ID provided on the WatchStream";
     private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
 
-    private final ServedStore store;
-    private final Gate gate;
+    private final EtcdBackend store;
+    private final RequestAuthorizer gate;
     private final Output output;
-    private final Map<Long, ServedWatch> watches = new ConcurrentHashMap<>();
-    private final Watches<ServedWatch> group;
+    private final Map<Long, StreamWatch> watches = new ConcurrentHashMap<>();
+    private final Watches<StreamWatch> group;
     private final WatchSender sender;
     private final AtomicBoolean isOver = new AtomicBoolean();
     private volatile boolean hasHeardAll;
     private long nextId;
     private volatile @Nullable Revision wantedProgress;
     /** A watch that was behind when it was last looked at; it is looked at before all the others are. */
-    private @Nullable ServedWatch straggler;
+    private @Nullable StreamWatch straggler;
 
     /** The components that build, send and count responses. */
-    record Output(WatchResponses responses, Headers headers, EtcdServerConfig config, WatchMetrics metrics) {}
+    record Output(WatchResponses responses, ResponseHeaders headers, EtcdServerConfig config, WatchMetrics metrics) {}
 
-    WatchSession(ServedStore store, Gate gate, Output output) {
+    WatchSession(EtcdBackend store, RequestAuthorizer gate, Output output) {
         this.store = store;
         this.gate = gate;
         this.output = output;
@@ -79,7 +79,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         }
         long id = request.getWatchId() != 0 ? request.getWatchId() : freeId();
         long start = request.getStartRevision() > 0 ? request.getStartRevision() : now.value() + 1;
-        ServedWatch watch = new ServedWatch(id, request, new Revision(start), now);
+        StreamWatch watch = new StreamWatch(id, request, new Revision(start), now);
         watches.put(id, watch);
         output.metrics().watchOpened();
         output.responses()
@@ -94,21 +94,22 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     /** In etcd's words and order. */
     private Optional<String> refusal(WatchCreateRequest request, KeyRange range) {
         if (request.getStartRevision() < 0) {
-            return Optional.of(Problem.COMPACTED.text());
+            return Optional.of(EtcdError.COMPACTED.text());
         }
         try {
             gate.pass().reads(range);
         } catch (StoreException e) {
-            return Optional.of(String.valueOf(Failures.answer(e).getStatus().getDescription()));
+            return Optional.of(
+                    String.valueOf(ErrorTranslator.answer(e).getStatus().getDescription()));
         }
-        if (Wire.isEmpty(range)) {
+        if (ProtoConverter.isEmpty(range)) {
             return Optional.of(EMPTY_RANGE);
         }
         boolean isTaken = request.getWatchId() != 0 && watches.containsKey(request.getWatchId());
         return isTaken ? Optional.of(DUPLICATE) : Optional.empty();
     }
 
-    private void open(ServedWatch watch, io.kvorum.store.WatchRequest request) {
+    private void open(StreamWatch watch, io.kvorum.store.WatchRequest request) {
         try {
             watch.startWith(group.open(request, watch));
             sender.start();
@@ -123,7 +124,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     }
 
     /** Returns true if it was present. */
-    private boolean remove(ServedWatch watch) {
+    private boolean remove(StreamWatch watch) {
         boolean wasThere = watches.remove(watch.id(), watch);
         if (wasThere) {
             output.metrics().watchClosed();
@@ -132,7 +133,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         return wasThere;
     }
 
-    private void overtaken(ServedWatch watch, Revision compacted) {
+    private void overtaken(StreamWatch watch, Revision compacted) {
         if (remove(watch)) {
             output.responses()
                     .answer(WatchResponse.newBuilder()
@@ -148,7 +149,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
 
     private void failed(RuntimeException failure) {
         if (!isOver.get()) {
-            output.responses().fail(Failures.answer(failure));
+            output.responses().fail(ErrorTranslator.answer(failure));
             closeAll();
         }
     }
@@ -156,7 +157,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     /** As in etcd, an empty key means the smallest key. */
     private static KeyRange range(WatchCreateRequest request) {
         ByteString key = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[] {0}) : request.getKey();
-        return Wire.range(key, request.getRangeEnd());
+        return ProtoConverter.range(key, request.getRangeEnd());
     }
 
     private long freeId() {
@@ -177,7 +178,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     }
 
     private void cancel(long id) {
-        ServedWatch watch = watches.get(id);
+        StreamWatch watch = watches.get(id);
         if (watch != null && remove(watch)) {
             output.responses()
                     .answer(WatchResponse.newBuilder()
@@ -193,7 +194,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         synchronized (this) {
             wantedProgress = store.revision();
         }
-        watches.values().forEach(ServedWatch::requestProgress);
+        watches.values().forEach(StreamWatch::requestProgress);
         progressed();
     }
 
@@ -218,7 +219,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     }
 
     private boolean isAnyBehind(Revision wanted) {
-        ServedWatch known = straggler;
+        StreamWatch known = straggler;
         if (known == null || !known.isBehind(wanted)) {
             straggler = watches.values().stream()
                     .filter(watch -> watch.isBehind(wanted))

@@ -67,7 +67,7 @@ class AccessTest {
     @TempDir
     private Path folder;
 
-    private Side.Ours ours;
+    private EtcdUnderTest.Ours ours;
     private ManagedChannel channel;
     private Channel root;
     /** A user without any role. */
@@ -75,7 +75,7 @@ class AccessTest {
 
     @BeforeEach
     void open() {
-        ours = new Side.Ours(
+        ours = new EtcdUnderTest.Ours(
                 EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), null, Duration.ofMinutes(10));
         channel = NettyChannelBuilder.forAddress(ours.server().addresses().getFirst())
                 .usePlaintext()

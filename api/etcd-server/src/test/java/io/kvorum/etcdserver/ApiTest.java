@@ -60,7 +60,7 @@ class ApiTest {
     @TempDir
     private Path folder;
 
-    private Side.Ours ours;
+    private EtcdUnderTest.Ours ours;
     private ManagedChannel channel;
     private KVGrpc.KVBlockingStub kv;
 
@@ -69,7 +69,7 @@ class ApiTest {
 
     @BeforeEach
     void open() {
-        ours = new Side.Ours(EngineConfig.in(folder.resolve("state")), null, Duration.ofMillis(300));
+        ours = new EtcdUnderTest.Ours(EngineConfig.in(folder.resolve("state")), null, Duration.ofMillis(300));
         channel = NettyChannelBuilder.forAddress(ours.server().addresses().getFirst())
                 .usePlaintext()
                 .maxInboundMessageSize(64 << 20)
@@ -360,7 +360,7 @@ class ApiTest {
     void fullStoreRejectsWritesUntilSpaceIsFreed() throws Exception {
         assumeTrue(Commands.areThere(), "etcdctl is not installed");
         EngineConfig small = EngineConfig.in(folder.resolve("small")).withQuotaBytes(3_000_000);
-        try (Side.Ours full = new Side.Ours(small, null, Duration.ofMinutes(10))) {
+        try (EtcdUnderTest.Ours full = new EtcdUnderTest.Ours(small, null, Duration.ofMinutes(10))) {
             String value = "x".repeat(100_000);
             String said = "OK\nexit 0\n";
             for (int i = 0; i < 100 && said.equals("OK\nexit 0\n"); i++) {
@@ -382,7 +382,7 @@ class ApiTest {
         }
     }
 
-    private static String run(Side.Ours side, String... arguments) {
+    private static String run(EtcdUnderTest.Ours side, String... arguments) {
         return side.etcdctl(List.of(arguments), "", Duration.ofSeconds(20));
     }
 

@@ -52,37 +52,38 @@ class ClusterTranscriptTest {
         }
     }
 
-    private List<Side> debian() throws InterruptedException, ExecutionException {
+    private List<EtcdUnderTest> debian() throws InterruptedException, ExecutionException {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            ports.add(Side.freePort());
+            ports.add(EtcdUnderTest.freePort());
         }
         String cluster = ports.stream()
                 .map(port -> "m" + ports.indexOf(port) + "=http://127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
         try (ExecutorService starts = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Side>> started = new ArrayList<>();
+            List<Future<EtcdUnderTest>> started = new ArrayList<>();
             for (int i = 0; i < MEMBERS; i++) {
                 String name = "m" + i;
                 int port = ports.get(i);
-                started.add(starts.submit(() ->
-                        Side.Debian.oneOf(folder.resolve("debian-" + name), name, port, cluster, ELECTION_TIMEOUT)));
+                started.add(starts.submit(() -> EtcdUnderTest.Debian.oneOf(
+                        folder.resolve("debian-" + name), name, port, cluster, ELECTION_TIMEOUT)));
             }
-            List<Side> sides = new ArrayList<>();
-            for (Future<Side> one : started) {
+            List<EtcdUnderTest> sides = new ArrayList<>();
+            for (Future<EtcdUnderTest> one : started) {
                 sides.add(one.get());
             }
             return sides;
         }
     }
 
-    private List<Side> ours() {
+    private List<EtcdUnderTest> ours() {
         List<Member> initial = new ArrayList<>();
         for (long id = 1; id <= MEMBERS; id++) {
-            InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Side.freePort());
+            InetSocketAddress address =
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
             initial.add(new Member(new MemberId((id << 60) + id), address, false));
         }
-        List<Side> sides = new ArrayList<>();
+        List<EtcdUnderTest> sides = new ArrayList<>();
         for (Member member : initial) {
             String name = "m" + sides.size();
             Path own = folder.resolve("ours-" + name);
@@ -96,7 +97,7 @@ class ClusterTranscriptTest {
                     JRaftLogConfig.SNAPSHOT_ENTRIES,
                     new PeerSecurity.PlainOnLoopback(),
                     JRaftLogConfig.Limits.DEFAULT);
-            sides.add(Side.Ours.oneOf(
+            sides.add(EtcdUnderTest.Ours.oneOf(
                     EngineConfig.in(own),
                     JRaftLog.open(config),
                     name,
@@ -105,7 +106,7 @@ class ClusterTranscriptTest {
         return sides;
     }
 
-    private static List<String> lived(List<Side> sides) {
+    private static List<String> lived(List<EtcdUnderTest> sides) {
         try {
             awaitAll(sides);
             List<String> session = GoldenTranscriptTest.session().stream()
@@ -116,11 +117,11 @@ class ClusterTranscriptTest {
             seen.addAll(new Whole(sides).transcript());
             return seen;
         } finally {
-            sides.forEach(Side::close);
+            sides.forEach(EtcdUnderTest::close);
         }
     }
 
-    private static void awaitAll(List<Side> sides) {
+    private static void awaitAll(List<EtcdUnderTest> sides) {
         long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (!sides.stream()
                 .allMatch(side -> run(side, "member", "list").split("started", -1).length == MEMBERS + 1
@@ -129,24 +130,24 @@ class ClusterTranscriptTest {
         }
     }
 
-    private static String run(Side side, String... arguments) {
+    private static String run(EtcdUnderTest side, String... arguments) {
         return side.etcdctl(List.of(arguments), "", LIMIT);
     }
 
-    private static boolean leads(Side side) {
+    private static boolean leads(EtcdUnderTest side) {
         Matcher status = STATUS.matcher(run(side, "endpoint", "status", "-w", "json"));
         return status.find() && Objects.equals(status.group(1), status.group(2));
     }
 
-    private static Side leader(List<Side> sides) {
+    private static EtcdUnderTest leader(List<EtcdUnderTest> sides) {
         return sides.stream().filter(ClusterTranscriptTest::leads).findFirst().orElseThrow();
     }
 
-    private static Side follower(List<Side> sides) {
+    private static EtcdUnderTest follower(List<EtcdUnderTest> sides) {
         return sides.stream().filter(side -> !leads(side)).findFirst().orElseThrow();
     }
 
-    private static String idOf(Side side) {
+    private static String idOf(EtcdUnderTest side) {
         Matcher status = STATUS.matcher(run(side, "endpoint", "status", "-w", "json"));
         assertThat(status.find()).isTrue();
         return Long.toHexString(Long.parseUnsignedLong(status.group(1)));
@@ -154,16 +155,16 @@ class ClusterTranscriptTest {
 
     /** The commands that concern the cluster as a whole. */
     private static final class Whole {
-        private final List<Side> sides;
+        private final List<EtcdUnderTest> sides;
         private final List<String> seen = new ArrayList<>();
 
-        private Whole(List<Side> sides) {
+        private Whole(List<EtcdUnderTest> sides) {
             this.sides = sides;
         }
 
         List<String> transcript() {
-            Side leader = leader(sides);
-            Side follower = follower(sides);
+            EtcdUnderTest leader = leader(sides);
+            EtcdUnderTest follower = follower(sides);
             say(leader, "get", "", "--prefix", "--keys-only");
             say(leader, "put", "at-leader", "1");
             say(follower, "get", "at-leader");
@@ -193,7 +194,7 @@ class ClusterTranscriptTest {
         }
 
         /** Records the output and returns it unchanged. */
-        private String say(Side side, String... arguments) {
+        private String say(EtcdUnderTest side, String... arguments) {
             String said = run(side, arguments);
             seen.add("$ " + String.join(" ", arguments).replaceAll("[0-9a-f]{13,16}", "HEX") + "\n" + sorted(said));
             return said;
@@ -228,7 +229,7 @@ class ClusterTranscriptTest {
                     : line;
         }
 
-        private static long distinctHashes(Side side) {
+        private static long distinctHashes(EtcdUnderTest side) {
             return run(side, "endpoint", "hashkv", "--cluster")
                     .lines()
                     .filter(line -> line.contains(", "))

@@ -43,8 +43,8 @@ class GoldenTranscriptTest {
 
     private void compare(@Nullable TestKeys keys) {
         assumeTrue(Commands.areThere(), "etcd and etcdctl are not installed");
-        try (Side debian = new Side.Debian(folder.resolve("debian"), keys);
-                Side ours = new Side.Ours(folder.resolve("ours"), keys)) {
+        try (EtcdUnderTest debian = new EtcdUnderTest.Debian(folder.resolve("debian"), keys);
+                EtcdUnderTest ours = new EtcdUnderTest.Ours(folder.resolve("ours"), keys)) {
             List<String> theirs = new ArrayList<>();
             List<String> mine = new ArrayList<>();
             Thread beside = Thread.ofVirtual().start(() -> theirs.addAll(transcript(debian)));
@@ -67,11 +67,11 @@ class GoldenTranscriptTest {
     }
 
     /** One text a command: the command, what it printed, and its exit code. */
-    static List<String> transcript(Side side) {
+    static List<String> transcript(EtcdUnderTest side) {
         return transcript(side, session());
     }
 
-    static List<String> transcript(Side side, List<String> session) {
+    static List<String> transcript(EtcdUnderTest side, List<String> session) {
         Map<String, String> words = new TreeMap<>();
         List<String> transcript = new ArrayList<>();
         for (String line : session) {

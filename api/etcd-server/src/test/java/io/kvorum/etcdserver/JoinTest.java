@@ -70,7 +70,7 @@ class JoinTest {
     }
 
     private static Member member(long id) {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Side.freePort());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
         return new Member(new MemberId(id), address, false);
     }
 

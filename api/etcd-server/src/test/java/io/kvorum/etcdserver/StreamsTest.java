@@ -67,13 +67,13 @@ class StreamsTest {
     private Path folder;
 
     private FaultyLog log;
-    private Side.Ours ours;
+    private EtcdUnderTest.Ours ours;
     private ManagedChannel channel;
 
     @BeforeEach
     void open() {
         log = new FaultyLog();
-        ours = new Side.Ours(EngineConfig.in(folder.resolve("state")), log, null, Duration.ofMinutes(10));
+        ours = new EtcdUnderTest.Ours(EngineConfig.in(folder.resolve("state")), log, null, Duration.ofMinutes(10));
         channel = channel();
     }
 
@@ -431,7 +431,7 @@ class StreamsTest {
                         "--initial-cluster=one=" + peer,
                         "--initial-advertise-peer-urls=" + peer))
                 .contains("exit 0");
-        try (Side.Debian debian = new Side.Debian(data, null)) {
+        try (EtcdUnderTest.Debian debian = new EtcdUnderTest.Debian(data, null)) {
             assertThat(debian.etcdctl(List.of("get", "a", "-w", "fields"), "", Duration.ofSeconds(20)))
                     .contains("\"ModRevision\" : 3", "\"Version\" : 2", "\"Value\" : \"2\"");
             assertThat(debian.etcdctl(List.of("get", "a", "--rev=2"), "", Duration.ofSeconds(20)))

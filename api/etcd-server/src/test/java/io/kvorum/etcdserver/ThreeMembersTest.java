@@ -40,14 +40,15 @@ class ThreeMembersTest {
     @TempDir
     private Path folder;
 
-    private final List<Side.Ours> members = new ArrayList<>();
+    private final List<EtcdUnderTest.Ours> members = new ArrayList<>();
 
     @BeforeEach
     void start() {
         assumeTrue(Commands.areThere(), "etcdctl is not installed");
         List<Member> initial = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
-            InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Side.freePort());
+            InetSocketAddress address =
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
             initial.add(new Member(new MemberId(id), address, false));
         }
         for (Member member : initial) {
@@ -62,7 +63,8 @@ class ThreeMembersTest {
                     JRaftLogConfig.SNAPSHOT_ENTRIES,
                     new PeerSecurity.PlainOnLoopback(),
                     JRaftLogConfig.Limits.DEFAULT);
-            members.add(new Side.Ours(EngineConfig.in(own), JRaftLog.open(config), null, Duration.ofMinutes(10)));
+            members.add(
+                    new EtcdUnderTest.Ours(EngineConfig.in(own), JRaftLog.open(config), null, Duration.ofMinutes(10)));
         }
         await(() ->
                 members.stream().anyMatch(member -> member.store().leadership().isSelf()));
@@ -81,16 +83,16 @@ class ThreeMembersTest {
 
     @AfterEach
     void stop() {
-        members.forEach(Side.Ours::close);
+        members.forEach(EtcdUnderTest.Ours::close);
     }
 
     @Test
     void everyMemberServesEverything() {
-        Side.Ours leader = leader();
-        List<Side.Ours> followers =
+        EtcdUnderTest.Ours leader = leader();
+        List<EtcdUnderTest.Ours> followers =
                 members.stream().filter(member -> member != leader).toList();
-        Side.Ours one = followers.getFirst();
-        Side.Ours other = followers.getLast();
+        EtcdUnderTest.Ours one = followers.getFirst();
+        EtcdUnderTest.Ours other = followers.getLast();
 
         assertThat(run(one, "put", "a", "1")).isEqualTo("OK\nexit 0\n");
         assertThat(run(other, "get", "a")).isEqualTo("a\n1\nexit 0\n");
@@ -147,18 +149,18 @@ class ThreeMembersTest {
         }
     }
 
-    private Side.Ours leader() {
+    private EtcdUnderTest.Ours leader() {
         return members.stream()
                 .filter(member -> member.store().leadership().isSelf())
                 .findFirst()
                 .orElseThrow();
     }
 
-    private String hash(Side.Ours member) {
+    private String hash(EtcdUnderTest.Ours member) {
         return found(HASH, run(member, "endpoint", "hashkv", "-w", "json"));
     }
 
-    private static String run(Side.Ours member, String... arguments) {
+    private static String run(EtcdUnderTest.Ours member, String... arguments) {
         return member.etcdctl(List.of(arguments), "", LIMIT);
     }
 

@@ -40,7 +40,7 @@ class WaitingPutsTest {
     /** The revision or error of each response. */
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-    private Side.Ours ours;
+    private EtcdUnderTest.Ours ours;
     private ManagedChannel channel;
 
     /** Commits nothing while it is held. */
@@ -68,7 +68,7 @@ class WaitingPutsTest {
     @BeforeEach
     void open() {
         EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMinutes(2));
-        ours = new Side.Ours(config, log, null, Duration.ofMinutes(10));
+        ours = new EtcdUnderTest.Ours(config, log, null, Duration.ofMinutes(10));
         channel = channel();
         putMany(channel, 1);
         assertThat(answer()).isEqualTo("2");

@@ -39,13 +39,13 @@ final class WatchSenderTest {
         var heard = new CompletableFuture<RuntimeException>();
         try (EmbeddedStore store =
                         EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system());
-                Watches<ServedWatch> group = store.watches()) {
+                Watches<StreamWatch> group = store.watches()) {
             var courier = new WatchSender(
                     group,
                     List.of(),
                     new WatchMessageCache(
                             new WatchResponses(new Silent(), new WatchMetrics()),
-                            new Headers(new ServedEngine(store), 1),
+                            new ResponseHeaders(new EmbeddedBackend(store), 1),
                             1 << 20),
                     Duration.ofMinutes(10),
                     new WatchSender.Listener(
@@ -55,7 +55,7 @@ final class WatchSenderTest {
                             (watch, compacted) -> {},
                             heard::complete));
             var start = new Revision(1);
-            var watch = new ServedWatch(1, WatchCreateRequest.getDefaultInstance(), start, start);
+            var watch = new StreamWatch(1, WatchCreateRequest.getDefaultInstance(), start, start);
             OpenWatch open = group.open(new WatchRequest(KeyRange.single(Key.of("a")), start, false), watch);
             watch.startWith(open);
             open.requestProgress();
@@ -72,8 +72,10 @@ final class WatchSenderTest {
         try (EmbeddedStore store =
                 EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
             var messages = new WatchMessageCache(
-                    new WatchResponses(client, new WatchMetrics()), new Headers(new ServedEngine(store), 1), 1 << 20);
-            var watch = new ServedWatch(1, WatchCreateRequest.getDefaultInstance(), new Revision(2), new Revision(5));
+                    new WatchResponses(client, new WatchMetrics()),
+                    new ResponseHeaders(new EmbeddedBackend(store), 1),
+                    1 << 20);
+            var watch = new StreamWatch(1, WatchCreateRequest.getDefaultInstance(), new Revision(2), new Revision(5));
             watch.giveNotice();
             watch.deliver(new WatchBatch(new Revision(3), List.of()), messages);
             watch.deliver(new WatchBatch(new Revision(4), List.of(putAt(4))), messages);

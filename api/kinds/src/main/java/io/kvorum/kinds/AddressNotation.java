@@ -2,8 +2,8 @@ package io.kvorum.kinds;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,13 +24,13 @@ public final class AddressNotation {
     private AddressNotation() {}
 
     /** @param before null for a new object */
-    static void check(Kind kind, ObjectNode object, @Nullable ObjectNode before, Problems problems) {
+    static void check(Kind kind, ObjectNode object, @Nullable ObjectNode before, ValidationErrors problems) {
         check(kind.addressFields(), object, before, problems, AddressNotation::complaint);
     }
 
     /** Rejects loopback addresses that the object did not have before. */
     public static void checkLoopback(
-            List<AddressField> fields, ObjectNode object, @Nullable ObjectNode before, Problems problems) {
+            List<AddressField> fields, ObjectNode object, @Nullable ObjectNode before, ValidationErrors problems) {
         check(
                 fields,
                 object,
@@ -45,7 +45,7 @@ public final class AddressNotation {
             List<AddressField> fields,
             ObjectNode object,
             @Nullable ObjectNode before,
-            Problems problems,
+            ValidationErrors problems,
             BiFunction<AddressField, String, Optional<String>> complaint) {
         for (AddressField field : fields) {
             Set<String> kept = new HashSet<>();
@@ -146,11 +146,12 @@ public final class AddressNotation {
                 + (slash < 0 ? "" : text.substring(slash));
     }
 
-    private static void each(ObjectNode object, AddressField field, BiConsumer<Place, String> visitor) {
-        each(object, Place.ROOT, List.of(field.path().split("\\.")), visitor);
+    private static void each(ObjectNode object, AddressField field, BiConsumer<ValidationPath, String> visitor) {
+        each(object, ValidationPath.ROOT, List.of(field.path().split("\\.")), visitor);
     }
 
-    private static void each(JsonNode node, Place at, List<String> path, BiConsumer<Place, String> visitor) {
+    private static void each(
+            JsonNode node, ValidationPath at, List<String> path, BiConsumer<ValidationPath, String> visitor) {
         if (path.isEmpty()) {
             boolean isListItem = at.path().endsWith("]");
             if (isListItem || !node.asString("").isEmpty()) {

@@ -1,7 +1,7 @@
 package io.kvorum.kinds;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -21,16 +21,16 @@ public final class DeprecatedNodeLabels {
 
     private DeprecatedNodeLabels() {}
 
-    public static void warn(Place at, String label, List<String> warnings) {
+    public static void warn(ValidationPath at, String label, List<String> warnings) {
         if (ADVICE.containsKey(label)) {
             warnings.add(at.path() + ": " + ADVICE.get(label));
         }
     }
 
     /** Warns of the keys in the {@code matchExpressions} of a node selector term. */
-    public static void warnOfTerm(JsonNode term, Place termPlace, List<String> warnings) {
+    public static void warnOfTerm(JsonNode term, ValidationPath termPlace, List<String> warnings) {
         JsonNode requirements = Tree.at(term, "matchExpressions");
-        Place at = termPlace.field("matchExpressions");
+        ValidationPath at = termPlace.field("matchExpressions");
         for (int i = 0; i < requirements.size(); i++) {
             String label = Tree.text(requirements.path(i), "key");
             if (ADVICE.containsKey(label)) {
@@ -39,7 +39,7 @@ public final class DeprecatedNodeLabels {
         }
     }
 
-    public static void warnOfSelector(JsonNode selector, Place at, List<String> warnings) {
+    public static void warnOfSelector(JsonNode selector, ValidationPath at, List<String> warnings) {
         warnOfTerm(selector, at, warnings);
         Tree.at(selector, "matchLabels")
                 .propertyNames()

@@ -2,7 +2,7 @@ package io.kvorum.kinds;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.selector.FieldLabels;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.validation.KindRules;
 import java.util.List;
@@ -81,8 +81,8 @@ public interface Kind extends Strategy {
     }
 
     /** The table that kubectl prints. */
-    default Layout columns() {
-        return Layout.PLAIN;
+    default TableLayout columns() {
+        return TableLayout.PLAIN;
     }
 
     /** The fields that lists and watches can select by, as they are stored. */

@@ -6,9 +6,9 @@ import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.MetadataRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SchemaRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +42,7 @@ public final class Validation {
 
     /** Returns the validation errors of a new object. */
     public List<Cause> create(ResourceType type, Kind kind, ObjectNode object) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         if (!hasMinimalMetadataRules(type)) {
             checkMetadata(type, kind, object, problems);
         }
@@ -61,7 +61,7 @@ public final class Validation {
      * and the rest of that object must remain updatable.
      */
     public List<Cause> update(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
-        Problems problems = metadata(type, kind, object, before);
+        ValidationErrors problems = metadata(type, kind, object, before);
         if (!content(type, object).equals(content(type, before))) {
             kind.rules().checkChange(object, before, problems);
             checkFixedFields(kind, object, before, problems);
@@ -75,8 +75,8 @@ public final class Validation {
         return problems.causes();
     }
 
-    private static Problems metadata(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
-        Problems problems = new Problems();
+    private static ValidationErrors metadata(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
+        ValidationErrors problems = new ValidationErrors();
         addNew(object, before, (each, found) -> checkMetadata(type, kind, each, found), problems);
         MetadataRules.checkChange(object, before, problems);
         kind.rules().checkMetadataChange(object, before, problems);
@@ -84,11 +84,14 @@ public final class Validation {
     }
 
     private static void addNew(
-            ObjectNode object, ObjectNode before, BiConsumer<ObjectNode, Problems> rules, Problems problems) {
-        Problems found = new Problems();
+            ObjectNode object,
+            ObjectNode before,
+            BiConsumer<ObjectNode, ValidationErrors> rules,
+            ValidationErrors problems) {
+        ValidationErrors found = new ValidationErrors();
         rules.accept(object, found);
         if (found.count() > 0) {
-            Problems known = new Problems();
+            ValidationErrors known = new ValidationErrors();
             rules.accept(before, known);
             found.removeAll(known);
         }
@@ -106,17 +109,17 @@ public final class Validation {
         return content;
     }
 
-    private static void checkFixedFields(Kind kind, ObjectNode object, ObjectNode before, Problems problems) {
+    private static void checkFixedFields(Kind kind, ObjectNode object, ObjectNode before, ValidationErrors problems) {
         for (String field : kind.fixedFields()) {
             String[] path = field.split("\\.");
-            problems.unchanged(new Place(field), Tree.at(object, path), Tree.at(before, path));
+            problems.unchanged(new ValidationPath(field), Tree.at(object, path), Tree.at(before, path));
         }
     }
 
     /** Returns the validation errors of a subresource update that changes part of the spec. */
     public List<Cause> updateOfSpec(
             ResourceType type, Kind kind, String subresource, ObjectNode object, ObjectNode before) {
-        Problems problems = metadata(type, kind, object, before);
+        ValidationErrors problems = metadata(type, kind, object, before);
         kind.rules().checkPart(subresource, object, before, problems);
         addNew(object, before, (each, found) -> checkContent(type, kind, each, found), problems);
         kind.rules().checkExpressions(object, before, problems);
@@ -125,7 +128,7 @@ public final class Validation {
 
     /** Returns the validation errors of a status update, including its metadata changes. */
     public List<Cause> updateOfStatus(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
-        Problems problems = metadata(type, kind, object, before);
+        ValidationErrors problems = metadata(type, kind, object, before);
         if (!Tree.at(object, "status").equals(Tree.at(before, "status"))) {
             kind.rules().checkStatusChange(object, before, problems);
             addNew(object, before, kind.rules()::checkStatus, problems);
@@ -140,14 +143,14 @@ public final class Validation {
         return metadata(type, kind, object, before).causes();
     }
 
-    private void checkContent(ResourceType type, Kind kind, ObjectNode object, Problems problems) {
+    private void checkContent(ResourceType type, Kind kind, ObjectNode object, ValidationErrors problems) {
         if (!kind.traits().contains(Trait.VALIDATED_BY_RULES)) {
             schema.check(type.schema(), object, problems);
         }
         kind.rules().check(object, problems);
     }
 
-    private static void checkMetadata(ResourceType type, Kind kind, ObjectNode object, Problems problems) {
+    private static void checkMetadata(ResourceType type, Kind kind, ObjectNode object, ValidationErrors problems) {
         MetadataRules.check(type, object, kind::checkName, problems);
         if (GROUPS_WITH_FINALIZER_DOMAINS.contains(type.id().group()) && !hasMinimalMetadataRules(type)) {
             Field.root(object, problems).get("metadata", "finalizers").items().forEach(MetadataRules::finalizerDomain);

@@ -30,9 +30,11 @@ final class AddressNotationTest {
             })
     void rejectsAmbiguousAddressNotation(String fields, String complaint) {
         if (complaint == null) {
-            assertThat(Validated.create("v1", "services", service(fields))).isEmpty();
+            assertThat(ValidationFixture.create("v1", "services", service(fields)))
+                    .isEmpty();
         } else {
-            assertThat(Validated.create("v1", "services", service(fields))).containsExactly(complaint);
+            assertThat(ValidationFixture.create("v1", "services", service(fields)))
+                    .containsExactly(complaint);
         }
     }
 
@@ -40,9 +42,10 @@ final class AddressNotationTest {
     void anObjectKeepsTheAddressesItHas() {
         String before = service("'externalIPs':['010.1.1.1']");
 
-        assertThat(Validated.update("v1", "services", before, service("'externalIPs':['10.2.2.2','010.1.1.1']")))
+        assertThat(ValidationFixture.update(
+                        "v1", "services", before, service("'externalIPs':['10.2.2.2','010.1.1.1']")))
                 .isEmpty();
-        assertThat(Validated.update("v1", "services", before, service("'externalIPs':['010.1.1.2']")))
+        assertThat(ValidationFixture.update("v1", "services", before, service("'externalIPs':['010.1.1.2']")))
                 .hasSize(1);
     }
 

@@ -2,11 +2,11 @@ package io.kvorum.kinds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.codec.ObjectCodec;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.ResourceType;
 import org.junit.jupiter.api.Test;
@@ -19,13 +19,13 @@ final class DefaultsFitSchemaTest {
     private static final ObjectCodec CODEC = new ObjectCodec(KINDS, Limits.UPSTREAM);
 
     private static ObjectNode known(ResourceType type, String json) {
-        return CODEC.conform(Samples.json(json), Target.of(type), FieldValidation.STRICT)
+        return CODEC.conform(Samples.json(json), DecodeTarget.of(type), FieldValidation.STRICT)
                 .object();
     }
 
     private static void assertFits(ResourceType type, ObjectNode object) {
         Defaults.apply(type, KINDS.of(type), object);
-        ObjectNode conformed = CODEC.conform(object.deepCopy(), Target.of(type), FieldValidation.STRICT)
+        ObjectNode conformed = CODEC.conform(object.deepCopy(), DecodeTarget.of(type), FieldValidation.STRICT)
                 .object();
         Normalizer.normalize(type.schema(), object);
         Normalizer.normalize(type.schema(), conformed);

@@ -12,17 +12,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KindRulesTest {
     private static List<String> create(String resource, String json) {
         int slash = resource.lastIndexOf('/');
-        return Validated.create(resource.substring(0, slash), resource.substring(slash + 1), json);
+        return ValidationFixture.create(resource.substring(0, slash), resource.substring(slash + 1), json);
     }
 
     private static List<String> update(String resource, String before, String after) {
         int slash = resource.lastIndexOf('/');
-        return Validated.update(resource.substring(0, slash), resource.substring(slash + 1), before, after);
+        return ValidationFixture.update(resource.substring(0, slash), resource.substring(slash + 1), before, after);
     }
 
     private static String named(String resource, String rest) {
         int slash = resource.lastIndexOf('/');
-        boolean isNamespaced = Validated.type(resource.substring(0, slash), resource.substring(slash + 1))
+        boolean isNamespaced = ValidationFixture.type(resource.substring(0, slash), resource.substring(slash + 1))
                 .isNamespaced();
         return "{'metadata':{'name':'a'%s},%s}".formatted(isNamespaced ? ",'namespace':'n'" : "", rest);
     }

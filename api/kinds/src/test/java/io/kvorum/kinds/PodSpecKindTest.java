@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
 final class PodSpecKindTest {
-    private static final ResourceType DEPLOYMENTS = Validated.type("apps/v1", "deployments");
-    private static final ResourceType PODS = Validated.type("v1", "pods");
+    private static final ResourceType DEPLOYMENTS = ValidationFixture.type("apps/v1", "deployments");
+    private static final ResourceType PODS = ValidationFixture.type("v1", "pods");
     private static final String PLAIN = "'containers':[{'name':'a','image':'i'}]";
     private static final String GATED =
             "'schedulingGroup':{'podGroupName':'g'},'containers':[{'name':'a','image':'i','lifecycle':{'stopSignal':'SIGUSR1'}}]";
@@ -21,14 +21,16 @@ final class PodSpecKindTest {
     }
 
     private static ObjectNode created(ResourceType type, String json) {
-        ObjectNode object = Validated.read(type, json);
-        Validated.KINDS.of(type).prepareCreate(object);
+        ObjectNode object = ValidationFixture.read(type, json);
+        ValidationFixture.KINDS.of(type).prepareCreate(object);
         return object;
     }
 
     private static ObjectNode updated(String storedSpec, String sentSpec) {
-        ObjectNode next = Validated.read(DEPLOYMENTS, workload("", 2, sentSpec));
-        Validated.KINDS.of(DEPLOYMENTS).prepareUpdate(next, Validated.read(DEPLOYMENTS, workload("", 1, storedSpec)));
+        ObjectNode next = ValidationFixture.read(DEPLOYMENTS, workload("", 2, sentSpec));
+        ValidationFixture.KINDS
+                .of(DEPLOYMENTS)
+                .prepareUpdate(next, ValidationFixture.read(DEPLOYMENTS, workload("", 1, storedSpec)));
         return next;
     }
 
@@ -53,7 +55,7 @@ final class PodSpecKindTest {
     void ownedReplicaSetKeepsTheTemplateOfItsDeployment() {
         String owner = ",'ownerReferences':[{'apiVersion':'apps/v1','kind':'Deployment','name':'a','uid':'u'}]";
 
-        assertThat(created(Validated.type("apps/v1", "replicasets"), workload(owner, 1, GATED))
+        assertThat(created(ValidationFixture.type("apps/v1", "replicasets"), workload(owner, 1, GATED))
                         .toString())
                 .contains("stopSignal", "schedulingGroup");
     }
@@ -62,9 +64,10 @@ final class PodSpecKindTest {
     void storedWorkloadWithAnInvalidTemplateCanBeScaled() {
         String invalid = "'os':{'name':'Linux'},'volumes':[{'name':'v','nfs':{'server':'s'}}]," + PLAIN;
 
-        assertThat(Validated.create("apps/v1", "deployments", workload("", 1, invalid)))
+        assertThat(ValidationFixture.create("apps/v1", "deployments", workload("", 1, invalid)))
                 .isNotEmpty();
-        assertThat(Validated.update("apps/v1", "deployments", workload("", 1, invalid), workload("", 2, invalid)))
+        assertThat(ValidationFixture.update(
+                        "apps/v1", "deployments", workload("", 1, invalid), workload("", 2, invalid)))
                 .isEmpty();
     }
 
@@ -74,11 +77,11 @@ final class PodSpecKindTest {
             {'metadata':{%s},'spec':{'resources':{'limits':{'cpu':'2'}},
              'containers':[{'name':'a','image':'i','resources':{'requests':{'memory':'1Gi'}}}]}}""";
 
-        assertThat(Validated.read(PODS, pod.formatted(""))
+        assertThat(ValidationFixture.read(PODS, pod.formatted(""))
                         .at("/spec/resources/requests")
                         .propertyNames())
                 .containsExactlyInAnyOrder("cpu", "memory");
-        assertThat(Validated.read(PODS, pod.formatted("'creationTimestamp':'2020-01-01T00:00:00Z'"))
+        assertThat(ValidationFixture.read(PODS, pod.formatted("'creationTimestamp':'2020-01-01T00:00:00Z'"))
                         .at("/spec/resources/requests")
                         .propertyNames())
                 .containsExactly("cpu");
@@ -91,7 +94,7 @@ final class PodSpecKindTest {
         ObjectNode reported = stored.deepCopy();
         reported.withObjectProperty("status").put("qosClass", "Burstable");
 
-        Validated.KINDS.of(PODS).prepareStatus(reported, stored);
+        ValidationFixture.KINDS.of(PODS).prepareStatus(reported, stored);
 
         assertThat(reported.at("/status/qosClass").stringValue()).isEqualTo("BestEffort");
     }
@@ -102,9 +105,9 @@ final class PodSpecKindTest {
             {'metadata':{'name':'a','namespace':'n'},'spec':{'volumes':[{'name':'v',%s}],'containers':[{'name':'a','image':'i',
              'env':[{'name':'A','valueFrom':{'fileKeyRef':{'volumeName':'v','path':'p','key':'K'}}}]}]}}""";
 
-        assertThat(Validated.create("v1", "pods", pod.formatted("'emptyDir':{}")))
+        assertThat(ValidationFixture.create("v1", "pods", pod.formatted("'emptyDir':{}")))
                 .isEmpty();
-        assertThat(Validated.create("v1", "pods", pod.formatted("'hostPath':{'path':'/a'}")))
+        assertThat(ValidationFixture.create("v1", "pods", pod.formatted("'hostPath':{'path':'/a'}")))
                 .containsExactly(
                         "spec.containers[0].env[0].valueFrom.fileKeyRef.volumeName: Invalid value: \"v\": referenced volume must be of type emptyDir");
     }
@@ -113,8 +116,9 @@ final class PodSpecKindTest {
     void hostnameOverrideExcludesHostNetwork() {
         String pod = "{'metadata':{'name':'a','namespace':'n'},'spec':{'hostnameOverride':'a.b','hostNetwork':%s,%s}}";
 
-        assertThat(Validated.create("v1", "pods", pod.formatted(false, PLAIN))).isEmpty();
-        assertThat(Validated.create("v1", "pods", pod.formatted(true, PLAIN)))
+        assertThat(ValidationFixture.create("v1", "pods", pod.formatted(false, PLAIN)))
+                .isEmpty();
+        assertThat(ValidationFixture.create("v1", "pods", pod.formatted(true, PLAIN)))
                 .containsExactly("spec.hostnameOverride: Forbidden: may not be specified when hostNetwork is true");
     }
 }

@@ -14,7 +14,7 @@ final class ServiceRulesTest {
     }
 
     private static List<String> create(String spec) {
-        return Validated.create("v1", "services", service(spec));
+        return ValidationFixture.create("v1", "services", service(spec));
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ final class ServiceRulesTest {
         String before =
                 "'type':'LoadBalancer','externalTrafficPolicy':'Local','healthCheckNodePort':%d,'ports':[{'port':80}]";
 
-        assertThat(Validated.update(
+        assertThat(ValidationFixture.update(
                         "v1", "services", service(before.formatted(30000)), service(before.formatted(30001))))
                 .containsExactly("spec.healthCheckNodePort: Forbidden: field is immutable");
     }

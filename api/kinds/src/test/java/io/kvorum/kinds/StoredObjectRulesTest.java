@@ -20,10 +20,11 @@ final class StoredObjectRulesTest {
     void aStoredFinalizerWithoutDomainMayStayMoveAndGoButNoOtherMayBeAdded() {
         String stored = configMap("'example.com/a','hold'");
 
-        assertThat(Validated.update("v1", "configmaps", stored, configMap("'hold'")))
+        assertThat(ValidationFixture.update("v1", "configmaps", stored, configMap("'hold'")))
                 .isEmpty();
-        assertThat(Validated.update("v1", "configmaps", stored, configMap(""))).isEmpty();
-        assertThat(Validated.update("v1", "configmaps", stored, configMap("'hold','keep'")))
+        assertThat(ValidationFixture.update("v1", "configmaps", stored, configMap("")))
+                .isEmpty();
+        assertThat(ValidationFixture.update("v1", "configmaps", stored, configMap("'hold','keep'")))
                 .singleElement()
                 .asString()
                 .startsWith("metadata.finalizers[1]: Invalid value: \"keep\"");
@@ -33,7 +34,7 @@ final class StoredObjectRulesTest {
     void aClaimWithAStoredInvalidSelectorCanGrow() {
         String selector = ",'selector':{'matchExpressions':[{'key':'a','operator':'in'}]}";
 
-        assertThat(Validated.update(
+        assertThat(ValidationFixture.update(
                         "v1", "persistentvolumeclaims", claim("2Gi", selector, ""), claim("3Gi", selector, "")))
                 .isEmpty();
     }
@@ -43,13 +44,13 @@ final class StoredObjectRulesTest {
         String applied = ",'currentVolumeAttributesClassName':'a'";
         String stored = claim("2Gi", ",'volumeAttributesClassName':'a'", applied);
 
-        assertThat(Validated.update(
+        assertThat(ValidationFixture.update(
                         "v1",
                         "persistentvolumeclaims",
                         stored,
                         claim("2Gi", ",'volumeAttributesClassName':'b'", applied)))
                 .isEmpty();
-        assertThat(Validated.update("v1", "persistentvolumeclaims", stored, claim("2Gi", "", applied)))
+        assertThat(ValidationFixture.update("v1", "persistentvolumeclaims", stored, claim("2Gi", "", applied)))
                 .singleElement()
                 .asString()
                 .startsWith("spec.volumeAttributesClassName: Forbidden");

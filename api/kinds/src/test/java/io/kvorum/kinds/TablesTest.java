@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.table.HumanDuration;
 import io.kvorum.apimachinery.table.IncludeObject;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.tree.Tree;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class TablesTest {
     private static final Tables TABLES = new Tables(InstantSource.fixed(Instant.parse("2026-01-01T01:00:00Z")));
     private static final String MADE = "'creationTimestamp':'2026-01-01T00:00:00Z'";
 
-    private static Layout columns(String group, String plural) {
+    private static TableLayout columns(String group, String plural) {
         return Samples.KINDS.of(Samples.type(group, "v1", "", plural, "", true)).columns();
     }
 

@@ -1,11 +1,11 @@
 package io.kvorum.kinds;
 
 import static io.kvorum.kinds.Samples.KINDS;
-import static io.kvorum.kinds.Validated.VALIDATION;
-import static io.kvorum.kinds.Validated.read;
-import static io.kvorum.kinds.Validated.texts;
-import static io.kvorum.kinds.Validated.type;
-import static io.kvorum.kinds.Validated.update;
+import static io.kvorum.kinds.ValidationFixture.VALIDATION;
+import static io.kvorum.kinds.ValidationFixture.read;
+import static io.kvorum.kinds.ValidationFixture.texts;
+import static io.kvorum.kinds.ValidationFixture.type;
+import static io.kvorum.kinds.ValidationFixture.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.type.ResourceType;
@@ -20,7 +20,7 @@ final class ValidationTest {
             "'template':{'metadata':{'labels':{'app':'a'}},'spec':{'containers':[{'name':'a','image':'i:1'}]}}";
 
     private static List<String> create(String apiVersion, String plural, String json) {
-        return Validated.create(apiVersion, plural, json);
+        return ValidationFixture.create(apiVersion, plural, json);
     }
 
     private static String named(String rest) {

@@ -12,7 +12,7 @@ final class WorkloadRulesTest {
     private static final String POD = "'restartPolicy':'Never','containers':[{'name':'a','image':'i'}]";
 
     private static List<String> job(String spec) {
-        return Validated.create(
+        return ValidationFixture.create(
                 "batch/v1",
                 "jobs",
                 "{'metadata':{'name':'a','namespace':'n'},'spec':{%s,'template':{'spec':{%s}}}}".formatted(spec, POD));
@@ -57,7 +57,7 @@ final class WorkloadRulesTest {
 
     @Test
     void podFailurePolicyRequiresRestartPolicyNever() {
-        assertThat(Validated.create("batch/v1", "jobs", """
+        assertThat(ValidationFixture.create("batch/v1", "jobs", """
                 {'metadata':{'name':'a','namespace':'n'},'spec':{'podFailurePolicy':{'rules':[]},
                  'template':{'spec':{%s}}}}""".formatted(POD.replace("Never", "OnFailure"))))
                 .containsExactly("spec.template.spec.restartPolicy: Invalid value: \"OnFailure\": only \"Never\" is"
@@ -99,6 +99,7 @@ final class WorkloadRulesTest {
     }
 
     private static List<String> pod(String spec) {
-        return Validated.create("v1", "pods", "{'metadata':{'name':'a','namespace':'n'},'spec':{%s}}".formatted(spec));
+        return ValidationFixture.create(
+                "v1", "pods", "{'metadata':{'name':'a','namespace':'n'},'spec':{%s}}".formatted(spec));
     }
 }

@@ -2,7 +2,7 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
-import io.kvorum.apimachinery.patch.SameValue;
+import io.kvorum.apimachinery.patch.JsonEquality;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import java.time.InstantSource;
@@ -32,11 +32,11 @@ final class FieldTracker {
      * @param next has the managedFields that the client sent or that an apply has computed
      * @param old empty for a new object
      */
-    ArrayNode track(ResourceType type, ObjectNode next, ObjectNode old, Tracking tracking) {
+    ArrayNode track(ResourceType type, ObjectNode next, ObjectNode old, FieldManagement tracking) {
         ArrayNode owners = switch (tracking) {
-            case Tracking.Kept() -> FieldOwnership.managedFields(old);
-            case Tracking.Given() -> FieldOwnership.managedFields(next);
-            case Tracking.By(FieldManager manager) ->
+            case FieldManagement.Kept() -> FieldOwnership.managedFields(old);
+            case FieldManagement.Given() -> FieldOwnership.managedFields(next);
+            case FieldManagement.By(FieldManager manager) ->
                 ownership.afterUpdate(type, old, next, manager, Metadata.time(clock.instant()));
         };
         set(next, owners);
@@ -58,7 +58,7 @@ final class FieldTracker {
             return;
         }
         set(next, before);
-        if (!SameValue.of(next, old) || !withoutTimes(owners).equals(withoutTimes(before))) {
+        if (!JsonEquality.of(next, old) || !withoutTimes(owners).equals(withoutTimes(before))) {
             set(next, owners);
         }
     }

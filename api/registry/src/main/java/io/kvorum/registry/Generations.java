@@ -14,8 +14,9 @@ final class Generations {
     private Generations() {}
 
     /** Whether the content differs, or the part of the metadata that counts as content for the kind. */
-    static boolean isChanged(ResourceType type, Part part, ObjectNode next, ObjectNode old) {
-        String counted = part == Part.OBJECT ? COUNTED_METADATA.get(type.id().qualified()) : null;
+    static boolean isChanged(ResourceType type, WriteScope part, ObjectNode next, ObjectNode old) {
+        String counted =
+                part == WriteScope.OBJECT ? COUNTED_METADATA.get(type.id().qualified()) : null;
         return isChanged(next, old)
                 || (counted != null && !Tree.at(next, "metadata", counted).equals(Tree.at(old, "metadata", counted)));
     }

@@ -50,7 +50,7 @@ public final class ObjectFormat {
     private final Kind kind;
     private final Bytes head;
     private final VersionConversion conversion;
-    private final ConvertedValues converted = new ConvertedValues(KEPT_BYTES);
+    private final ConversionCache converted = new ConversionCache(KEPT_BYTES);
 
     ObjectFormat(ResourceType type, Kind kind) {
         this.type = type;

@@ -48,10 +48,10 @@ final class ObjectReader {
 
     private final Store store;
     private final WatchCache cache;
-    private final ValueSeal seal;
+    private final ValueEncryption seal;
     private final InstantSource clock;
 
-    ObjectReader(Store store, WatchCache cache, ValueSeal seal, InstantSource clock) {
+    ObjectReader(Store store, WatchCache cache, ValueEncryption seal, InstantSource clock) {
         this.store = store;
         this.cache = cache;
         this.seal = seal;

@@ -17,18 +17,18 @@ final class ObjectRemover {
     private static final int TRIES = 16;
 
     private final Transactions transactions;
-    private final ServiceAddresses addresses;
-    private final QuotaUpkeep upkeep;
+    private final ServiceAllocator addresses;
+    private final QuotaReconciler upkeep;
     private final InstantSource clock;
 
-    ObjectRemover(Transactions transactions, ServiceAddresses addresses, QuotaUpkeep upkeep, InstantSource clock) {
+    ObjectRemover(Transactions transactions, ServiceAllocator addresses, QuotaReconciler upkeep, InstantSource clock) {
         this.transactions = transactions;
         this.addresses = addresses;
         this.upkeep = upkeep;
         this.clock = clock;
     }
 
-    Deleted delete(ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options) {
+    DeleteResult delete(ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options) {
         StoredObject current = current(path);
         for (int tries = 1; tries <= TRIES; tries++) {
             if (current == null) {
@@ -52,7 +52,7 @@ final class ObjectRemover {
                     if (step.result().isGone()) {
                         upkeep.removed(path);
                     }
-                    return new Deleted(
+                    return new DeleteResult(
                             step.result().object().at(at), step.result().isGone());
                 }
                 case Outcome.Raced(StoredObject found) -> current = found;
@@ -62,18 +62,18 @@ final class ObjectRemover {
     }
 
     /** If another request removes the object first, this one has still succeeded. */
-    private Deleted removeMarked(
+    private DeleteResult removeMarked(
             ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options, StoredObject marked) {
         var removal = new Write(path.key(), marked.revision(), null, Reservation.NONE);
         return switch (transactions.write(removal, options.fence())) {
             case Outcome.Written(Revision at) -> {
                 upkeep.removed(path);
-                yield new Deleted(marked.at(at), true);
+                yield new DeleteResult(marked.at(at), true);
             }
             case Outcome.Raced(StoredObject found) ->
                 found != null && uid(format, found).equals(uid(format, marked))
                         ? delete(format, path, delete, options)
-                        : new Deleted(marked, true);
+                        : new DeleteResult(marked, true);
         };
     }
 
@@ -91,7 +91,7 @@ final class ObjectRemover {
     }
 
     /** @param write null when nothing changes */
-    private record Step(Deleted result, @Nullable Write write) {}
+    private record Step(DeleteResult result, @Nullable Write write) {}
 
     private Step step(
             ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options, StoredObject current) {
@@ -102,10 +102,10 @@ final class ObjectRemover {
         options.gate().check(null, object);
         boolean isPod = path.type().id().qualified().equals("pods");
         return switch (DeletionPlan.of(object, kind, isPod, delete, clock.instant())) {
-            case DeletionPlan.Wait() -> new Step(new Deleted(current, false), null);
+            case DeletionPlan.Wait() -> new Step(new DeleteResult(current, false), null);
             case DeletionPlan.Remove() ->
                 new Step(
-                        new Deleted(current, true),
+                        new DeleteResult(current, true),
                         new Write(
                                 path.key(),
                                 current.revision(),
@@ -119,7 +119,7 @@ final class ObjectRemover {
 
     private static Step mark(ObjectPath path, StoredObject current, Bytes value, boolean isGone) {
         return new Step(
-                new Deleted(new StoredObject(path.key(), value, current.revision()), isGone),
+                new DeleteResult(new StoredObject(path.key(), value, current.revision()), isGone),
                 new Write(path.key(), current.revision(), value, Reservation.NONE));
     }
 }

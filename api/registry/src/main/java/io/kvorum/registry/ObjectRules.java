@@ -29,7 +29,7 @@ final class ObjectRules {
     }
 
     /** @throws ApiException 422 that lists all that is wrong */
-    void checkChanged(ObjectFormat format, Part part, ObjectNode object, ObjectNode old) {
+    void checkChanged(ObjectFormat format, WriteScope part, ObjectNode object, ObjectNode old) {
         ResourceType type = format.type();
         Kind kind = format.kind();
         List<Cause> problems = switch (part) {

@@ -2,7 +2,7 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.StatusMetadata;
 import io.kvorum.apimachinery.codec.EquivalentValues;
-import io.kvorum.apimachinery.patch.SameValue;
+import io.kvorum.apimachinery.patch.JsonEquality;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
@@ -36,20 +36,20 @@ final class ObjectWriter {
 
     private final Transactions transactions;
     private final ObjectRules rules;
-    private final ServiceAddresses addresses;
+    private final ServiceAllocator addresses;
     private final ResourceQuotas quotas;
-    private final QuotaUpkeep upkeep;
-    private final Ids ids;
+    private final QuotaReconciler upkeep;
+    private final IdGenerator ids;
     private final FieldTracker tracker;
     private final InstantSource clock;
 
     ObjectWriter(
             Transactions transactions,
             ObjectRules rules,
-            ServiceAddresses addresses,
+            ServiceAllocator addresses,
             ResourceQuotas quotas,
-            QuotaUpkeep upkeep,
-            Ids ids,
+            QuotaReconciler upkeep,
+            IdGenerator ids,
             FieldTracker tracker,
             InstantSource clock) {
         this.transactions = transactions;
@@ -178,7 +178,7 @@ final class ObjectWriter {
      * Starts from the local replica, which is nearly always current. A no-op update has no transaction to detect staleness, so it is
      * compared with the latest revision and retried if it was stale.
      */
-    StoredObject update(ObjectFormat format, ObjectPath path, Part part, Update update, WriteOptions options) {
+    StoredObject update(ObjectFormat format, ObjectPath path, WriteScope part, Update update, WriteOptions options) {
         boolean isPresent = options.isDryRun();
         StoredObject current =
                 transactions.read(path.key(), isPresent ? Consistency.LINEARIZABLE : Consistency.SERIALIZABLE);
@@ -230,8 +230,8 @@ final class ObjectWriter {
     }
 
     /** A status update reports facts: it is charged to quotas later and never rejected. */
-    private Outcome write(ObjectPath path, Part part, Step step, Write write, WriteOptions options) {
-        boolean isCounted = write.value() != null && (part == Part.OBJECT || part == Part.RESIZE);
+    private Outcome write(ObjectPath path, WriteScope part, Step step, Write write, WriteOptions options) {
+        boolean isCounted = write.value() != null && (part == WriteScope.OBJECT || part == WriteScope.RESIZE);
         return isCounted
                 ? quotas.counted(
                         path, step.next(), step.old(), count -> transactions.write(write.with(count), options.fence()))
@@ -248,7 +248,7 @@ final class ObjectWriter {
     private Step step(
             ObjectFormat format,
             ObjectPath path,
-            Part part,
+            WriteScope part,
             Update update,
             WriteOptions options,
             @Nullable StoredObject current) {
@@ -264,7 +264,7 @@ final class ObjectWriter {
         checkIdentity(kind, path, wanted, old);
         ObjectNode admitted = part.merged(wanted, old, type.hasStatus());
         ObjectRules.fill(format, admitted);
-        boolean isReformatted = part != Part.STATUS && EquivalentValues.keep(type.schema(), admitted, old);
+        boolean isReformatted = part != WriteScope.STATUS && EquivalentValues.keep(type.schema(), admitted, old);
         ObjectNode compared = isReformatted ? EquivalentValues.reformatted(type.schema(), old, admitted) : old;
         OwnerReferences.removeDuplicates(admitted, options.gate());
         ArrayNode owners = tracker.track(type, admitted, old, options.tracking());
@@ -276,11 +276,11 @@ final class ObjectWriter {
         ObjectRules.fill(format, next);
         OwnerReferences.removeDuplicates(next, options.gate());
         prepare(format, part, next, compared);
-        if (part == Part.STATUS || part == Part.APPROVAL) {
+        if (part == WriteScope.STATUS || part == WriteScope.APPROVAL) {
             kind.stampStatus(next, old, clock.instant());
         }
         restoreMetadata(format, part, next, compared);
-        if (part == Part.OBJECT) {
+        if (part == WriteScope.OBJECT) {
             kind.finishUpdate(next, compared);
         }
         FieldTracker.undoTimeChange(next, old);
@@ -293,11 +293,11 @@ final class ObjectWriter {
                     new StoredObject(path.key(), format.encode(next), current.revision()),
                     new Write(path.key(), current.revision(), null, reserve(kind, null, old)));
         }
-        Reservation reservation = part == Part.OBJECT ? reserve(kind, next, old) : Reservation.NONE;
+        Reservation reservation = part == WriteScope.OBJECT ? reserve(kind, next, old) : Reservation.NONE;
         Bytes value = format.encode(next);
         // isSame parses both forms, so it runs only if a cheaper comparison finds no difference
         if (reservation.isNone()
-                && (ObjectFormat.mayBeReordered(value, current.value()) || SameValue.of(next, old))
+                && (ObjectFormat.mayBeReordered(value, current.value()) || JsonEquality.of(next, old))
                 && ObjectFormat.isSame(value, current.value())) {
             return new Step(next, old, current, null);
         }
@@ -313,10 +313,10 @@ final class ObjectWriter {
         return kind.hasClusterAddresses() ? addresses.reserve(next, old) : Reservation.NONE;
     }
 
-    private static void prepare(ObjectFormat format, Part part, ObjectNode next, ObjectNode old) {
-        if (part == Part.OBJECT) {
+    private static void prepare(ObjectFormat format, WriteScope part, ObjectNode next, ObjectNode old) {
+        if (part == WriteScope.OBJECT) {
             format.kind().prepareUpdate(next, old);
-        } else if (part == Part.STATUS) {
+        } else if (part == WriteScope.STATUS) {
             List<String> stored = StatusMetadata.of(format.type()).stored();
             StatusMetadata.FIELDS.stream()
                     .filter(field -> !stored.contains(field))
@@ -355,7 +355,7 @@ final class ObjectWriter {
         }
     }
 
-    private static void restoreMetadata(ObjectFormat format, Part part, ObjectNode next, ObjectNode old) {
+    private static void restoreMetadata(ObjectFormat format, WriteScope part, ObjectNode next, ObjectNode old) {
         Metadata metadata = Metadata.of(next);
         Metadata before = Metadata.of(old);
         for (String field :
@@ -369,7 +369,7 @@ final class ObjectWriter {
         if (metadata.deletionGraceSeconds().isEmpty()) {
             metadata.restore("deletionGracePeriodSeconds", before);
         }
-        if (part != Part.SERVER
+        if (part != WriteScope.SERVER
                 && format.kind().countsGenerations()
                 && Generations.isChanged(format.type(), part, next, old)) {
             metadata.set("generation", before.generation() + 1);

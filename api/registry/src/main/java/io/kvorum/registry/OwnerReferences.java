@@ -14,7 +14,7 @@ final class OwnerReferences {
     private OwnerReferences() {}
 
     /** Removes, in place, the references that are equal to an earlier one in every field, and warns the client. */
-    static void removeDuplicates(ObjectNode object, Gate gate) {
+    static void removeDuplicates(ObjectNode object, WriteAdmission gate) {
         if (!(Tree.at(object, "metadata", "ownerReferences") instanceof ArrayNode references)
                 || references.size() < 2) {
             return;

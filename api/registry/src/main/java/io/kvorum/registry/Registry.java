@@ -43,9 +43,9 @@ public final class Registry implements AutoCloseable {
     private final ObjectReader reader;
     private final ObjectWriter writer;
     private final ObjectRemover remover;
-    private final Housekeeping housekeeping;
-    private final QuotaUpkeep quotaUpkeep;
-    private final Preload preload;
+    private final StoreMaintenance housekeeping;
+    private final QuotaReconciler quotaUpkeep;
+    private final CachePreloader preload;
     private final FieldOwnership ownership;
     private final InstantSource clock;
     private final Map<GroupVersionResource, ObjectFormat> formats = new ConcurrentHashMap<>();
@@ -59,8 +59,8 @@ public final class Registry implements AutoCloseable {
             RegistryConfiguration configuration) {
         this.kinds = kinds;
         ObjectRules rules = new ObjectRules(kinds);
-        Ids ids = new Ids(random);
-        ServiceAddresses addresses = new ServiceAddresses(store, configuration, clock, random, ids);
+        IdGenerator ids = new IdGenerator(random);
+        ServiceAllocator addresses = new ServiceAllocator(store, configuration, clock, random, ids);
         this.cache = new WatchCache(
                 store,
                 configuration.cache(),
@@ -74,12 +74,12 @@ public final class Registry implements AutoCloseable {
         Transactions transactions = new Transactions(store, cache, configuration.seal());
         ResourceQuotas quotas =
                 new ResourceQuotas(kinds, this::format, reader, transactions, configuration.seal(), clock);
-        this.quotaUpkeep = new QuotaUpkeep(quotas);
+        this.quotaUpkeep = new QuotaReconciler(quotas);
         this.writer = new ObjectWriter(
                 transactions, rules, addresses, quotas, quotaUpkeep, ids, new FieldTracker(ownership, clock), clock);
         this.remover = new ObjectRemover(transactions, addresses, quotaUpkeep, clock);
-        this.housekeeping = new Housekeeping(store, clock, configuration);
-        this.preload = new Preload(kinds, cache);
+        this.housekeeping = new StoreMaintenance(store, clock, configuration);
+        this.preload = new CachePreloader(kinds, cache);
         kinds.follow(this::forgetOthers);
     }
 
@@ -197,15 +197,15 @@ public final class Registry implements AutoCloseable {
     }
 
     /** Reads an object as of now. */
-    public Found get(ObjectPath path) {
+    public GetResult get(ObjectPath path) {
         return get(path, "");
     }
 
     /** @param resourceVersion empty for "as of now", 0 for "whatever is at hand", else "not older than" */
-    public Found get(ObjectPath path, String resourceVersion) {
+    public GetResult get(ObjectPath path, String resourceVersion) {
         return StoreFailures.translated(() -> {
             LookupResult result = reader.seek(path, resourceVersion);
-            return new Found(result.object().orElseThrow(path::notFound), result.staleSince());
+            return new GetResult(result.object().orElseThrow(path::notFound), result.staleSince());
         });
     }
 
@@ -253,12 +253,12 @@ public final class Registry implements AutoCloseable {
      * Updates an object by read, modify and compare-and-swap, retrying on conflict. A resourceVersion in the new object must be the
      * current one.
      */
-    public StoredObject update(ObjectPath path, Part part, Update update, WriteOptions options) {
+    public StoredObject update(ObjectPath path, WriteScope part, Update update, WriteOptions options) {
         return writing(() -> writer.update(format(path.type()), path, part, update, options));
     }
 
     /**
-     * Returns the update of a server-side apply; write it with {@link Tracking.Given}. On an empty object it creates the new one.
+     * Returns the update of a server-side apply; write it with {@link FieldManagement.Given}. On an empty object it creates the new one.
      *
      * @param configuration not modified
      */
@@ -273,7 +273,7 @@ public final class Registry implements AutoCloseable {
     }
 
     /** Deletes an object, or marks it when finalizers or a grace period hold it. */
-    public Deleted delete(ObjectPath path, DeleteOptions delete, WriteOptions options) {
+    public DeleteResult delete(ObjectPath path, DeleteOptions delete, WriteOptions options) {
         return writing(() -> remover.delete(format(path.type()), path, delete, options));
     }
 
@@ -289,6 +289,6 @@ public final class Registry implements AutoCloseable {
             boolean isUnreadableMeant,
             DeleteOptions delete,
             Supplier<WriteOptions> options) {
-        return new ListRemover(this).delete(type, list, isUnreadableMeant, delete, options);
+        return new CollectionRemover(this).delete(type, list, isUnreadableMeant, delete, options);
     }
 }

@@ -19,7 +19,7 @@ public record RegistryConfiguration(
         CacheBudget cache,
         Duration eventLifetime,
         Duration history,
-        ValueSeal seal) {
+        ValueEncryption seal) {
     /** K3s's defaults. */
     public static final RegistryConfiguration STANDARD = new RegistryConfiguration(
             List.of("10.43.0.0/16"),
@@ -27,7 +27,7 @@ public record RegistryConfiguration(
             CacheBudget.STANDARD,
             Duration.ofHours(1),
             Duration.ofMinutes(5),
-            ValueSeal.none());
+            ValueEncryption.none());
 
     public RegistryConfiguration {
         serviceRanges = List.copyOf(serviceRanges);

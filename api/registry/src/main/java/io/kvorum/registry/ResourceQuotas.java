@@ -14,7 +14,7 @@ import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.Transactions.Outcome;
 import io.kvorum.registry.Transactions.Write;
-import io.kvorum.registry.ValueSeal.Sealed;
+import io.kvorum.registry.ValueEncryption.Sealed;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.store.Consistency;
 import java.time.Instant;
@@ -38,7 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
  * limit. Thread-safe.
  *
  * <p>Such a transaction only adds usage. A recalculation releases usage, and commits only if nothing was added meanwhile. It runs before
- * a request is rejected, and from {@link QuotaUpkeep}.
+ * a request is rejected, and from {@link QuotaReconciler}.
  */
 final class ResourceQuotas {
     static final GroupVersionResource QUOTAS = new GroupVersion("", "v1").resource("resourcequotas");
@@ -52,7 +52,7 @@ final class ResourceQuotas {
     private final Function<ResourceType, ObjectFormat> formats;
     private final ObjectReader reader;
     private final Transactions transactions;
-    private final ValueSeal seal;
+    private final ValueEncryption seal;
     private final InstantSource clock;
     /** Serializes local writers by namespace. Limits hold without it, but their transactions would conflict repeatedly. */
     private final List<Semaphore> turns =
@@ -66,7 +66,7 @@ final class ResourceQuotas {
             Function<ResourceType, ObjectFormat> formats,
             ObjectReader reader,
             Transactions transactions,
-            ValueSeal seal,
+            ValueEncryption seal,
             InstantSource clock) {
         this.kinds = kinds;
         this.formats = formats;

@@ -96,7 +96,7 @@ final class ServiceFamilies {
     /** The families that the spec names, then those of its further addresses. */
     private List<String> requested(JsonNode spec, List<Cause> causes) {
         List<String> families = new ArrayList<>(Tree.texts(spec, FAMILIES));
-        List<String> addresses = ServiceAddresses.addresses(spec);
+        List<String> addresses = ServiceAllocator.addresses(spec);
         for (int i = families.size(); i < addresses.size(); i++) {
             String family = addresses.get(i).contains(":") ? "IPv6" : "IPv4";
             if (!configured.contains(family)) {

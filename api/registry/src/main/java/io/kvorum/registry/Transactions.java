@@ -4,11 +4,11 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.registry.ValueSeal.Sealed;
+import io.kvorum.mvcc.OperationResult;
+import io.kvorum.registry.ValueEncryption.Sealed;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchCache;
 import io.kvorum.store.Consistency;
@@ -26,9 +26,9 @@ final class Transactions {
 
     private final Store store;
     private final WatchCache cache;
-    private final ValueSeal seal;
+    private final ValueEncryption seal;
 
-    Transactions(Store store, WatchCache cache, ValueSeal seal) {
+    Transactions(Store store, WatchCache cache, ValueEncryption seal) {
         this.cache = cache;
         this.store = store;
         this.seal = seal;
@@ -106,7 +106,7 @@ final class Transactions {
             return new Outcome.Written(answered.revision());
         }
         return new Outcome.Raced(
-                answered.answer().answers().getFirst() instanceof Answer.OfRange range
+                answered.answer().answers().getFirst() instanceof OperationResult.OfRange range
                                 && !range.items().isEmpty()
                         ? stored(range.items().getFirst())
                         : null);

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * @param term the writer's leadership term, after which its writes fail; null for a writer that is not a leader
  * @param tracking determines the owner of the changed fields
  */
-public record WriteOptions(boolean isDryRun, @Nullable Long term, Gate gate, Tracking tracking) {
-    public static final WriteOptions PLAIN = new WriteOptions(false, null, Gate.OPEN);
+public record WriteOptions(boolean isDryRun, @Nullable Long term, WriteAdmission gate, FieldManagement tracking) {
+    public static final WriteOptions PLAIN = new WriteOptions(false, null, WriteAdmission.OPEN);
 
-    public WriteOptions(boolean isDryRun, @Nullable Long term, Gate gate) {
-        this(isDryRun, term, gate, new Tracking.Kept());
+    public WriteOptions(boolean isDryRun, @Nullable Long term, WriteAdmission gate) {
+        this(isDryRun, term, gate, new FieldManagement.Kept());
     }
 
-    public WriteOptions tracked(Tracking other) {
+    public WriteOptions tracked(FieldManagement other) {
         return new WriteOptions(isDryRun, term, gate, other);
     }
 

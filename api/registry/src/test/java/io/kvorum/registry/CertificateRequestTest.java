@@ -34,7 +34,7 @@ class CertificateRequestTest {
         assertThat(changed.at("/spec/username").stringValue()).isEqualTo("alice");
     }
 
-    private ObjectNode approve(Part part) {
+    private ObjectNode approve(WriteScope part) {
         return cluster.update(requests, "r", part, current -> {
             current.withObjectProperty("status")
                     .putArray("conditions")
@@ -47,22 +47,22 @@ class CertificateRequestTest {
 
     @Test
     void itIsApprovedThroughItsOwnUrlAlone() {
-        assertThatThrownBy(() -> approve(Part.STATUS))
+        assertThatThrownBy(() -> approve(WriteScope.STATUS))
                 .hasMessageContaining("updates may not add a condition of type \"Approved\"");
-        assertThat(approve(Part.APPROVAL).at("/status/conditions/0/type").stringValue())
+        assertThat(approve(WriteScope.APPROVAL).at("/status/conditions/0/type").stringValue())
                 .isEqualTo("Approved");
     }
 
     @Test
     void decisionCannotBeRemovedOrContradicted() {
-        approve(Part.APPROVAL);
+        approve(WriteScope.APPROVAL);
 
-        assertThatThrownBy(() -> cluster.update(requests, "r", Part.APPROVAL, current -> {
+        assertThatThrownBy(() -> cluster.update(requests, "r", WriteScope.APPROVAL, current -> {
                     current.withObjectProperty("status").putArray("conditions");
                     return current;
                 }))
                 .hasMessageContaining("updates may not remove a condition of type \"Approved\"");
-        assertThatThrownBy(() -> cluster.update(requests, "r", Part.APPROVAL, current -> {
+        assertThatThrownBy(() -> cluster.update(requests, "r", WriteScope.APPROVAL, current -> {
                     current.withObjectProperty("status")
                             .withArrayProperty("conditions")
                             .addObject()

@@ -82,7 +82,7 @@ final class Cluster implements AutoCloseable {
                 standard.seal());
     }
 
-    static RegistryConfiguration sealedBy(ValueSeal seal) {
+    static RegistryConfiguration sealedBy(ValueEncryption seal) {
         RegistryConfiguration standard = RegistryConfiguration.STANDARD;
         return new RegistryConfiguration(
                 standard.serviceRanges(),
@@ -135,14 +135,14 @@ final class Cluster implements AutoCloseable {
     }
 
     ObjectNode update(ResourceType type, String name, Update update) {
-        return update(type, name, Part.OBJECT, update);
+        return update(type, name, WriteScope.OBJECT, update);
     }
 
-    ObjectNode update(ResourceType type, String name, Part part, Update update) {
+    ObjectNode update(ResourceType type, String name, WriteScope part, Update update) {
         return registry.tree(type, registry.update(path(type, name), part, update, WriteOptions.PLAIN));
     }
 
-    Deleted delete(ResourceType type, String name) {
+    DeleteResult delete(ResourceType type, String name) {
         return registry.delete(path(type, name), DeleteOptions.PLAIN, WriteOptions.PLAIN);
     }
 

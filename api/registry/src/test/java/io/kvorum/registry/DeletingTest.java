@@ -64,7 +64,7 @@ class DeletingTest {
     void aNegativeGraceIsTheShortestOne() {
         runningPod("a");
 
-        Deleted deleted = cluster.registry.delete(
+        DeleteResult deleted = cluster.registry.delete(
                 cluster.path(cluster.pods, "a"), new DeleteOptions(-1L, "", "", ""), WriteOptions.PLAIN);
 
         assertThat(deleted.isGone()).isFalse();
@@ -101,7 +101,7 @@ class DeletingTest {
         assertThat(waiting.at("/metadata/deletionTimestamp").stringValue()).isEqualTo("2026-05-04T03:02:31Z");
         assertThat(waiting.at("/metadata/deletionGracePeriodSeconds").intValue())
                 .isEqualTo(30);
-        Deleted last = cluster.registry.delete(
+        DeleteResult last = cluster.registry.delete(
                 cluster.path(cluster.pods, "a"), new DeleteOptions(0L, "", "", ""), WriteOptions.PLAIN);
         assertThat(last.isGone()).isTrue();
         assertThat(isThere(cluster.pods, "a")).isFalse();
@@ -196,7 +196,7 @@ class DeletingTest {
         cluster.delete(cluster.namespaces, "x");
         assertThat(cluster.get(cluster.namespaces, "x").at("/status/phase").stringValue())
                 .isEqualTo("Terminating");
-        cluster.update(cluster.namespaces, "x", Part.FINALIZE, current -> {
+        cluster.update(cluster.namespaces, "x", WriteScope.FINALIZE, current -> {
             ((ObjectNode) current.get("spec")).putArray("finalizers");
             return current;
         });

@@ -3,15 +3,15 @@ package io.kvorum.registry;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.StoreStatus;
@@ -62,14 +62,14 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public synchronized Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+    public synchronized Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
         if (consistency == Consistency.LINEARIZABLE) {
             needQuorum();
         }
-        return new Answered<>(new Revision(revision), read(range));
+        return new Revisioned<>(new Revision(revision), read(range));
     }
 
-    private Answer.OfRange read(Operation.Range range) {
+    private OperationResult.OfRange read(Operation.Range range) {
         long at = range.at().value() == 0 ? revision : range.at().value();
         if (at > revision) {
             throw new StoreException.FutureRevision(range.at(), new Revision(revision));
@@ -88,7 +88,7 @@ public final class MemoryStore implements Store {
                 }
             }
         }
-        return new Answer.OfRange(items, count, count > items.size());
+        return new OperationResult.OfRange(items, count, count > items.size());
     }
 
     private @Nullable KeyValue at(Key key, long revision) {
@@ -102,13 +102,13 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public synchronized Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
+    public synchronized Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
         needQuorum();
         if (fence != null && fence.term() != 1) {
             throw new StoreException.Deposed(fence, 1);
         }
         boolean holds = txn.compares().stream().allMatch(this::holds);
-        List<Answer> answers = new ArrayList<>();
+        List<OperationResult> answers = new ArrayList<>();
         List<Event> events = new ArrayList<>();
         for (Operation operation : holds ? txn.success() : txn.failure()) {
             answers.add(run(operation, events));
@@ -118,7 +118,7 @@ public final class MemoryStore implements Store {
             batches.add(new WatchBatch(new Revision(revision), events));
             notifyAll();
         }
-        return new Answered<>(new Revision(revision), new Answer.OfTxn(holds, answers));
+        return new Revisioned<>(new Revision(revision), new OperationResult.OfTxn(holds, answers));
     }
 
     private boolean holds(Compare compare) {
@@ -127,7 +127,7 @@ public final class MemoryStore implements Store {
         return (found == null ? 0 : found.modified().value()) == number.expected();
     }
 
-    private Answer run(Operation operation, List<Event> events) {
+    private OperationResult run(Operation operation, List<Event> events) {
         Revision next = new Revision(revision + 1);
         return switch (operation) {
             case Operation.Put put -> {
@@ -141,7 +141,7 @@ public final class MemoryStore implements Store {
                         LeaseId.NONE);
                 history.computeIfAbsent(put.key(), ignored -> new ArrayList<>()).add(now);
                 events.add(new Event(Event.Type.PUT, now, old));
-                yield new Answer.OfPut(null);
+                yield new OperationResult.OfPut(null);
             }
             case Operation.DeleteRange delete -> {
                 long count = 0;
@@ -154,7 +154,7 @@ public final class MemoryStore implements Store {
                         events.add(new Event(Event.Type.DELETE, gone, old));
                     }
                 }
-                yield new Answer.OfDelete(count, List.of());
+                yield new OperationResult.OfDelete(count, List.of());
             }
             case Operation.Range range -> read(range);
             case Operation.Txn nested -> throw new UnsupportedOperationException("nested " + nested);

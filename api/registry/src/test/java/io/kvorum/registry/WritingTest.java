@@ -49,7 +49,7 @@ class WritingTest {
 
     @Test
     void unwrittenStatusHasNoManager() {
-        WriteOptions byClient = WriteOptions.PLAIN.tracked(new Tracking.By(new FieldManager("client", "")));
+        WriteOptions byClient = WriteOptions.PLAIN.tracked(new FieldManagement.By(new FieldManager("client", "")));
 
         ObjectNode made = cluster.registry.tree(
                 cluster.deployments,
@@ -86,11 +86,12 @@ class WritingTest {
 
     @Test
     void aDryRunWritesNothing() {
-        WriteOptions dry = new WriteOptions(true, null, Gate.OPEN);
+        WriteOptions dry = new WriteOptions(true, null, WriteAdmission.OPEN);
         cluster.registry.create(cluster.configMaps, "default", configMap("a", "1"), dry);
         assertStatus(() -> cluster.get(cluster.configMaps, "a"), 404, "NotFound", "configmaps \"a\" not found");
         cluster.create(cluster.configMaps, configMap("b", "1"));
-        cluster.registry.update(cluster.path(cluster.configMaps, "b"), Part.OBJECT, c -> configMap("b", "2"), dry);
+        cluster.registry.update(
+                cluster.path(cluster.configMaps, "b"), WriteScope.OBJECT, c -> configMap("b", "2"), dry);
         cluster.registry.delete(cluster.path(cluster.configMaps, "b"), DeleteOptions.PLAIN, dry);
         assertThat(cluster.get(cluster.configMaps, "b").at("/data/value").stringValue())
                 .isEqualTo("1");
@@ -203,7 +204,7 @@ class WritingTest {
                 {'apiVersion':'apiregistration.k8s.io/v1','kind':'APIService','metadata':{'name':'v1.b.c','labels':{'a':'b'}},
                  'spec':{'group':'b.c','version':'v1','groupPriorityMinimum':1,'versionPriority':1}}"""));
 
-        ObjectNode written = cluster.update(apiServices, "v1.b.c", Part.STATUS, current -> {
+        ObjectNode written = cluster.update(apiServices, "v1.b.c", WriteScope.STATUS, current -> {
             ObjectNode metadata = (ObjectNode) current.get("metadata");
             metadata.set("labels", json("{'a':'other'}"));
             metadata.set("annotations", json("{'c':'d'}"));
@@ -224,10 +225,10 @@ class WritingTest {
             ((ObjectNode) current.get("status")).put("phase", "Running");
             return current;
         };
-        ObjectNode status = cluster.update(cluster.pods, "a", Part.STATUS, everything);
+        ObjectNode status = cluster.update(cluster.pods, "a", WriteScope.STATUS, everything);
         assertThat(status.at("/status/phase").stringValue()).isEqualTo("Running");
         assertThat(status.at("/spec/containers/0/image").stringValue()).isEqualTo("nginx");
-        ObjectNode whole = cluster.update(cluster.pods, "a", Part.OBJECT, current -> {
+        ObjectNode whole = cluster.update(cluster.pods, "a", WriteScope.OBJECT, current -> {
             ((ObjectNode) current.at("/spec/containers/0")).put("image", "other");
             current.remove("status");
             return current;
@@ -266,7 +267,7 @@ class WritingTest {
         small.set("spec", json(spec.formatted("one", "1")));
         cluster.create(cluster.pods, small);
 
-        ObjectNode resized = cluster.update(cluster.pods, "a", Part.RESIZE, current -> {
+        ObjectNode resized = cluster.update(cluster.pods, "a", WriteScope.RESIZE, current -> {
             current.set("spec", json(spec.formatted("two", "2")));
             return current;
         });
@@ -347,8 +348,8 @@ class WritingTest {
         }
     }
 
-    private static Gate recording(List<String> asked) {
-        return new Gate() {
+    private static WriteAdmission recording(List<String> asked) {
+        return new WriteAdmission() {
             @Override
             public void change(ObjectNode object, ObjectNode old) {
                 asked.add(old.at("/data/value").stringValue());
@@ -368,14 +369,18 @@ class WritingTest {
         ObjectPath path = cluster.path(cluster.configMaps, "a");
         List<String> asked = new ArrayList<>();
 
-        cluster.registry.update(path, Part.OBJECT, current -> current, new WriteOptions(false, null, recording(asked)));
+        cluster.registry.update(
+                path, WriteScope.OBJECT, current -> current, new WriteOptions(false, null, recording(asked)));
         assertThat(asked).as("a change without effect").hasSize(1);
 
         cluster.registry.update(
-                path, Part.OBJECT, current -> configMap("a", "2"), new WriteOptions(true, null, recording(asked)));
+                path,
+                WriteScope.OBJECT,
+                current -> configMap("a", "2"),
+                new WriteOptions(true, null, recording(asked)));
         assertThat(asked).as("a dry run").hasSize(2);
 
-        Gate refusing = new Gate() {
+        WriteAdmission refusing = new WriteAdmission() {
             @Override
             public void change(ObjectNode object, ObjectNode old) {
                 asked.add("refused");
@@ -383,7 +388,10 @@ class WritingTest {
             }
         };
         assertThatThrownBy(() -> cluster.registry.update(
-                        path, Part.OBJECT, current -> configMap("a", "2"), new WriteOptions(false, null, refusing)))
+                        path,
+                        WriteScope.OBJECT,
+                        current -> configMap("a", "2"),
+                        new WriteOptions(false, null, refusing)))
                 .hasMessage("no");
         assertThat(asked).as("a refusal").hasSize(3);
     }
@@ -391,7 +399,7 @@ class WritingTest {
     @Test
     void admissionChecksTheObjectAsItIsStored() {
         List<String> seen = new ArrayList<>();
-        Gate gate = new Gate() {
+        WriteAdmission gate = new WriteAdmission() {
             @Override
             public void change(ObjectNode object, ObjectNode old) {
                 seen.add("before: " + object.at("/metadata/name").asString("none"));
@@ -415,7 +423,7 @@ class WritingTest {
     @Test
     void admissionChangesNoMoreThanTheCallerCould() {
         ResourceType pods = Cluster.type("v1", "pods");
-        Gate gate = new Gate() {
+        WriteAdmission gate = new WriteAdmission() {
             @Override
             public void change(ObjectNode object, ObjectNode old) {
                 object.withObjectProperty("status").put("reason", "by admission");
@@ -434,12 +442,12 @@ class WritingTest {
         });
         cluster.registry.update(
                 cluster.path(pods, "p"),
-                Part.STATUS,
+                WriteScope.STATUS,
                 current -> {
                     current.withObjectProperty("spec").put("schedulerName", "by-the-caller");
                     return current;
                 },
-                new WriteOptions(false, null, new Gate() {
+                new WriteOptions(false, null, new WriteAdmission() {
                     @Override
                     public void change(ObjectNode object, ObjectNode old) {
                         object.withObjectProperty("status").put("reason", "by admission");
@@ -454,11 +462,11 @@ class WritingTest {
     void admissionRunsAgainAfterAConflict() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         List<String> asked = new ArrayList<>();
-        Gate gate = recording(asked);
+        WriteAdmission gate = recording(asked);
         List<String> raced = new ArrayList<>();
         cluster.registry.update(
                 cluster.path(cluster.configMaps, "a"),
-                Part.OBJECT,
+                WriteScope.OBJECT,
                 current -> {
                     if (raced.isEmpty()) {
                         raced.add("once");
@@ -475,7 +483,7 @@ class WritingTest {
 
     @Test
     void aDeposedLeadersWriteFails() {
-        WriteOptions fenced = new WriteOptions(false, 7L, Gate.OPEN);
+        WriteOptions fenced = new WriteOptions(false, 7L, WriteAdmission.OPEN);
         assertStatus(
                 () -> cluster.registry.create(cluster.configMaps, "default", configMap("a", "1"), fenced),
                 503,

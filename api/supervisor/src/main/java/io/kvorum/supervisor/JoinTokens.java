@@ -19,7 +19,7 @@ public record JoinTokens(Supplier<String> serverPassword, Supplier<String> agent
     }
 
     String agentMark() {
-        return AgentTokenMark.of(serverPassword.get(), agentPassword.get());
+        return AgentTokenDigest.of(serverPassword.get(), agentPassword.get());
     }
 
     private static boolean isSame(String expected, String shown) {

@@ -45,7 +45,7 @@ final class NodeCertificates {
         try {
             return InetAddress.ofLiteral(address).getHostAddress();
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
+            throw new RequestRejected(
                     400, "the header k3s-Node-IP contains \"%s\", which is not an IP address".formatted(address));
         }
     }
@@ -66,11 +66,12 @@ final class NodeCertificates {
     private String nodeOf(SupervisorCaller caller, Exchange exchange) throws IOException {
         String name = exchange.requestHeaders().first("k3s-Node-Name").orElse("");
         if (!NODE_NAME.matcher(name).matches()) {
-            throw new Refusal(400, "the header k3s-Node-Name must contain the node name, not \"%s\"".formatted(name));
+            throw new RequestRejected(
+                    400, "the header k3s-Node-Name must contain the node name, not \"%s\"".formatted(name));
         }
         if (caller.nodeName() != null) {
             if (!caller.nodeName().equals(name)) {
-                throw new Refusal(
+                throw new RequestRejected(
                         403,
                         "the certificate belongs to node %s, which cannot request certificates for %s"
                                 .formatted(caller.nodeName(), name));
@@ -79,10 +80,10 @@ final class NodeCertificates {
         }
         String password = exchange.requestHeaders().first("k3s-Node-Password").orElse("");
         if (password.isEmpty()) {
-            throw new Refusal(400, "the header k3s-Node-Password is missing");
+            throw new RequestRejected(400, "the header k3s-Node-Password is missing");
         }
         if (!passwords.admits(name, password)) {
-            throw new Refusal(
+            throw new RequestRejected(
                     403,
                     "node password rejected: another host has joined as %s. Give this host a unique name "
                                     .formatted(name)
@@ -106,7 +107,7 @@ final class NodeCertificates {
                     Pem.encode(authority.certify(
                             profile, CertificateRequest.parse(request).key())));
         } catch (PkiException e) {
-            throw new Refusal(400, String.valueOf(e.getMessage()));
+            throw new RequestRejected(400, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.kvorum.supervisor;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.WebSocket;
 import io.kvorum.tunnel.Tunnel;
-import io.kvorum.tunnel.Wire;
+import io.kvorum.tunnel.TunnelTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,14 +45,15 @@ public final class NodeTunnels implements AutoCloseable {
     /** Serves a node's tunnel until it ends. */
     void serve(String node, Exchange exchange) throws IOException {
         if (!WebSocket.isAskedFor(exchange.requestHeaders())) {
-            throw new Refusal(400, "a node tunnel requires a WebSocket upgrade");
+            throw new RequestRejected(400, "a node tunnel requires a WebSocket upgrade");
         }
         Optional<String> fault = WebSocket.fault(exchange.requestHeaders());
         if (fault.isPresent()) {
-            throw new Refusal(400, fault.get());
+            throw new RequestRejected(400, fault.get());
         }
         try (Exchange.Duplex wire = WebSocket.upgrade(exchange, null)) {
-            var tunnel = new Tunnel(new Wire(wire.input(), wire.output(), false, wire::close), Tunnel.nobody(), random);
+            var tunnel = new Tunnel(
+                    new TunnelTransport(wire.input(), wire.output(), false, wire::close), Tunnel.nobody(), random);
             if (add(node, tunnel)) {
                 LOG.atInfo().addKeyValue("node", node).log("node tunnel opened");
                 try {

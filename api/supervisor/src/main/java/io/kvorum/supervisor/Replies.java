@@ -20,7 +20,7 @@ final class Replies {
     }
 
     /** A Kubernetes Status, which kubectl and K3s's agents show as text. */
-    static void refusal(Exchange exchange, Refusal refusal) throws IOException {
+    static void refusal(Exchange exchange, RequestRejected refusal) throws IOException {
         ObjectNode status = JsonMapper.shared().createObjectNode();
         status.put("kind", "Status").put("apiVersion", "v1");
         status.putObject("metadata");

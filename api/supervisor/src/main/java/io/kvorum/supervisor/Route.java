@@ -37,7 +37,7 @@ public record Route(String path, List<String> methods, Access access, Handler ha
 
         void require(SupervisorCaller caller, String path) {
             if (!roles.contains(caller.role())) {
-                throw new Refusal(403, "forbidden: %s %s".formatted(path, refusal));
+                throw new RequestRejected(403, "forbidden: %s %s".formatted(path, refusal));
             }
         }
     }
@@ -59,7 +59,7 @@ public record Route(String path, List<String> methods, Access access, Handler ha
     /** A route for a feature that this cluster lacks. The message says what to do instead. */
     public static Route refusing(String path, Access access, String message) {
         return new Route(path, List.of(), access, (_, _) -> {
-            throw new Refusal(409, message);
+            throw new RequestRejected(409, message);
         });
     }
 
@@ -70,13 +70,13 @@ public record Route(String path, List<String> methods, Access access, Handler ha
      */
     public static Route postponing(String path, Access access, Supplier<String> prepare) {
         return new Route(path, List.of(), access, (_, _) -> {
-            throw new Refusal(503, prepare.get());
+            throw new RequestRejected(503, prepare.get());
         });
     }
 
     void requireMethod(Exchange exchange) {
         if (!methods.isEmpty() && !methods.contains(exchange.method())) {
-            throw new Refusal(
+            throw new RequestRejected(
                     405, "%s accepts %s, not %s".formatted(path, String.join(" or ", methods), exchange.method()));
         }
     }

@@ -31,8 +31,8 @@ record StaticFiles(Path folder) implements Endpoint {
                 return file;
             }
         } catch (InvalidPathException e) {
-            throw new Refusal(404, "invalid file name");
+            throw new RequestRejected(404, "invalid file name");
         }
-        throw new Refusal(404, "%s not found in the directory server/static of this server".formatted(name));
+        throw new RequestRejected(404, "%s not found in the directory server/static of this server".formatted(name));
     }
 }

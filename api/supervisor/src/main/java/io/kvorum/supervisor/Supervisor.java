@@ -87,18 +87,18 @@ public final class Supervisor implements Endpoint {
         }
         try {
             answer(path, exchange);
-        } catch (Refusal refusal) {
+        } catch (RequestRejected refusal) {
             refuse(exchange, refusal);
         } catch (IOException | RuntimeException e) {
             if (exchange.isCommitted()) {
                 throw e;
             }
             LOG.atWarn().addKeyValue("path", path).setCause(e).log("failed to serve a joining node");
-            refuse(exchange, new Refusal(503, "this server is unavailable: " + e.getMessage()));
+            refuse(exchange, new RequestRejected(503, "this server is unavailable: " + e.getMessage()));
         }
     }
 
-    private static void refuse(Exchange exchange, Refusal refusal) throws IOException {
+    private static void refuse(Exchange exchange, RequestRejected refusal) throws IOException {
         LOG.atDebug()
                 .addKeyValue("path", exchange.path())
                 .addKeyValue("from", exchange.remoteAddress())
@@ -116,12 +116,12 @@ public final class Supervisor implements Endpoint {
         }
         SupervisorCaller caller = authentication
                 .caller(exchange)
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new RequestRejected(
                         401,
                         "not authorized: the token is invalid or has expired; see server/token in the data directory of "
                                 + "a running server"));
         if (route == null) {
-            throw new Refusal(404, "%s is not supported in this version".formatted(path));
+            throw new RequestRejected(404, "%s is not supported in this version".formatted(path));
         }
         route.access().require(caller, path);
         route.requireMethod(exchange);
@@ -140,11 +140,11 @@ public final class Supervisor implements Endpoint {
         Semaphore limit = exchange.method().equals("GET") ? readers : writers;
         try {
             if (!limit.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new Refusal(429, "too many nodes are joining at once; try again");
+                throw new RequestRejected(429, "too many nodes are joining at once; try again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(503, "this server is shutting down");
+            throw new RequestRejected(503, "this server is shutting down");
         }
         try {
             work.run();
@@ -163,7 +163,7 @@ public final class Supervisor implements Endpoint {
 
     private void ready(Exchange exchange) throws IOException {
         if (!parts.isReady().getAsBoolean()) {
-            throw new Refusal(503, "the API of this server is not ready yet");
+            throw new RequestRejected(503, "the API of this server is not ready yet");
         }
         Replies.text(exchange, "ok");
     }
@@ -174,7 +174,7 @@ public final class Supervisor implements Endpoint {
                 exchange,
                 parts.settings()
                         .document()
-                        .put(AgentTokenMark.MEMBER, parts.tokens().agentMark()));
+                        .put(AgentTokenDigest.MEMBER, parts.tokens().agentMark()));
     }
 
     private void bootstrapData(Exchange exchange) throws IOException {
@@ -186,11 +186,11 @@ public final class Supervisor implements Endpoint {
     private void connect(SupervisorCaller caller, Exchange exchange) throws IOException {
         NodeTunnels tunnels = parts.tunnels();
         if (tunnels == null) {
-            throw new Refusal(
+            throw new RequestRejected(
                     404, "tunnels are disabled: the servers connect to nodes directly (--egress-selector-mode)");
         }
         if (caller.nodeName() == null) {
-            throw new Refusal(403, "forbidden: the certificate does not belong to a node");
+            throw new RequestRejected(403, "forbidden: the certificate does not belong to a node");
         }
         tunnels.serve(caller.nodeName(), exchange);
     }
@@ -214,7 +214,7 @@ public final class Supervisor implements Endpoint {
         ArrayNode list = JsonMapper.shared().createArrayNode();
         JsonNode slice = parts.cluster()
                 .find(API_SERVERS)
-                .orElseThrow(() -> new Refusal(503, "the API servers are not known yet"));
+                .orElseThrow(() -> new RequestRejected(503, "the API servers are not known yet"));
         int port = slice.path("ports").path(0).path("port").asInt(6443);
         for (JsonNode endpoint : slice.path("endpoints")) {
             for (JsonNode address : endpoint.path("addresses")) {

@@ -79,7 +79,7 @@ class SupervisorTest {
     }
 
     private List<Route> further() {
-        List<Route> routes = new ArrayList<>(new MemberPages(new Members()).routes());
+        List<Route> routes = new ArrayList<>(new MemberEndpoints(new Members()).routes());
         routes.add(Route.of(
                 "/db/further",
                 List.of("GET"),

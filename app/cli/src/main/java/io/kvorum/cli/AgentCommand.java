@@ -1,8 +1,8 @@
 package io.kvorum.cli;
 
 import io.kvorum.server.Agent;
-import io.kvorum.server.LocalMachine;
-import io.kvorum.server.ServiceManager;
+import io.kvorum.server.LocalHost;
+import io.kvorum.server.SystemdNotifier;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.config.AgentConfigReader;
 import io.kvorum.server.config.OptionTable;
@@ -45,14 +45,14 @@ final class AgentCommand implements Callable<Integer> {
             return 0;
         }
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
-        AgentConfig config = AgentConfigReader.read(settings, LocalMachine.read());
+        AgentConfig config = AgentConfigReader.read(settings, LocalHost.read());
         NodeSettings.startLogging(settings, config.isVerbose(), AgentCommand.class);
         return run(config);
     }
 
     private static int run(AgentConfig config) throws InterruptedException {
         try (var signal = new StopSignal();
-                var heap = new HeapCollector(ProgramPages::release).start()) {
+                var heap = new HeapSizeController(MappedFilePages::release).start()) {
             Optional<Agent> started = signal.start(() -> Agent.start(config, signal.asked()));
             if (started.isPresent()) {
                 serve(started.get(), heap);
@@ -61,8 +61,8 @@ final class AgentCommand implements Callable<Integer> {
         }
     }
 
-    private static void serve(Agent started, HeapCollector heap) throws InterruptedException {
-        var manager = ServiceManager.ofEnvironment();
+    private static void serve(Agent started, HeapSizeController heap) throws InterruptedException {
+        var manager = SystemdNotifier.ofEnvironment();
         try (Agent agent = started) {
             manager.ready();
             heap.nodeIsReady();

@@ -115,8 +115,8 @@ final class CertificateCommand implements Runnable {
             switch (output) {
                 case text -> lines.forEach(line -> out.println(sentence(line)));
                 case table -> table(lines, now, out);
-                case json -> out.println(DocumentFormat.JSON.text(document(lines, now)));
-                case yaml -> out.println(DocumentFormat.YAML.text(document(lines, now)));
+                case json -> out.println(OutputFormat.JSON.text(document(lines, now)));
+                case yaml -> out.println(OutputFormat.YAML.text(document(lines, now)));
             }
             out.flush();
             return lines.stream().anyMatch(line -> line.standing() == Standing.EXPIRED) ? 1 : 0;

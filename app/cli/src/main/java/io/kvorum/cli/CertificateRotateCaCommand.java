@@ -1,6 +1,6 @@
 package io.kvorum.cli;
 
-import io.kvorum.certificates.AuthorityRotationClient;
+import io.kvorum.certificates.CaRotationClient;
 import io.kvorum.server.Logging;
 import java.net.URI;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Logging.start(false);
-        var admin = new AuthorityRotationClient(dataFolder.resolve("server"), server, InstantSource.system());
+        var admin = new CaRotationClient(dataFolder.resolve("server"), server, InstantSource.system());
         Path given = path;
         if (given == null) {
             admin.rotate();

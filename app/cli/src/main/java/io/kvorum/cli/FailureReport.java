@@ -3,7 +3,7 @@ package io.kvorum.cli;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.server.config.ConfigurationProblems;
-import io.kvorum.snapshots.SnapshotRefused;
+import io.kvorum.snapshots.SnapshotOperationFailed;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -24,7 +24,7 @@ final class FailureReport implements IExecutionExceptionHandler {
                 return USED_WRONGLY;
             }
             case OperatorError foreseen -> err.println(name + ": " + foreseen.getMessage());
-            case SnapshotRefused foreseen -> err.println(name + ": " + foreseen.getMessage());
+            case SnapshotOperationFailed foreseen -> err.println(name + ": " + foreseen.getMessage());
             case PkiException foreseen -> err.println(name + ": " + foreseen.getMessage());
             default -> {
                 err.println(name + ": " + failure);

@@ -11,7 +11,7 @@ final class OutputFlag {
             description = "Output format: table, json or yaml.")
     private String format;
 
-    DocumentFormat format() {
-        return DocumentFormat.of(format);
+    OutputFormat format() {
+        return OutputFormat.of(format);
     }
 }

@@ -14,7 +14,7 @@ import javax.management.NotificationEmitter;
  * divided by {@code NewRatio}, between {@code NewSize} and {@code MaxNewSize}. Only that capacity can be changed at run time, through
  * the heap free ratios. Free space that was never used takes no memory.
  */
-final class SerialHeap implements HeapCollector.Heap {
+final class SerialHeap implements HeapSizeController.Heap {
     private static final String LEAST_FREE = "MinHeapFreeRatio";
     private static final String MOST_FREE = "MaxHeapFreeRatio";
     /** In percent, because the surviving size varies between collections. */
@@ -37,7 +37,7 @@ final class SerialHeap implements HeapCollector.Heap {
         mostFree = (int) number(MOST_FREE);
     }
 
-    static Optional<HeapCollector.Heap> ofThisProcess() {
+    static Optional<HeapSizeController.Heap> ofThisProcess() {
         List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
         var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         return ManagementFactory.getMemoryPoolMXBeans().stream()

@@ -1,9 +1,9 @@
 package io.kvorum.cli;
 
-import io.kvorum.server.LocalMachine;
+import io.kvorum.server.LocalHost;
 import io.kvorum.server.Server;
 import io.kvorum.server.ServerReset;
-import io.kvorum.server.ServiceManager;
+import io.kvorum.server.SystemdNotifier;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
@@ -50,11 +50,11 @@ final class ServerCommand implements Callable<Integer> {
             return 0;
         }
         Settings settings = NodeSettings.read(OptionTable.server(), arguments);
-        ServerConfig config = ServerConfigReader.read(settings, LocalMachine.read());
+        ServerConfig config = ServerConfigReader.read(settings, LocalHost.read());
         NodeSettings.startLogging(settings, config.isVerbose(), ServerCommand.class);
         if (config.recovery().isReset()) {
             PrintWriter out = spec.commandLine().getOut();
-            try (var _ = new HeapCollector(() -> {}).start()) {
+            try (var _ = new HeapSizeController(() -> {}).start()) {
                 out.println(ServerReset.run(config, InstantSource.system(), note -> {
                     out.println(note);
                     out.flush();
@@ -68,7 +68,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private static int run(ServerConfig config) throws InterruptedException {
         try (var signal = new StopSignal();
-                var heap = new HeapCollector(ProgramPages::release).start()) {
+                var heap = new HeapSizeController(MappedFilePages::release).start()) {
             Optional<Server> started = signal.start(() -> Server.start(config));
             if (started.isPresent()) {
                 serve(started.get(), signal, heap);
@@ -77,8 +77,8 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static void serve(Server started, StopSignal signal, HeapCollector heap) throws InterruptedException {
-        var manager = ServiceManager.ofEnvironment();
+    private static void serve(Server started, StopSignal signal, HeapSizeController heap) throws InterruptedException {
+        var manager = SystemdNotifier.ofEnvironment();
         try (Server server = started) {
             manager.ready();
             heap.nodeIsReady();

@@ -1,7 +1,7 @@
 package io.kvorum.cli;
 
-import io.kvorum.snapshots.FoundSnapshot;
 import io.kvorum.snapshots.LocalSnapshots;
+import io.kvorum.snapshots.ResolvedSnapshot;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,8 +32,8 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
         LocalSnapshots.Difference found;
-        try (FoundSnapshot before = flags.find(earlier, err);
-                FoundSnapshot after = flags.find(later, err)) {
+        try (ResolvedSnapshot before = flags.find(earlier, err);
+                ResolvedSnapshot after = flags.find(later, err)) {
             found = flags.local(err).difference(before.file(), after.file());
         }
         PrintWriter out = spec.commandLine().getOut();

@@ -3,13 +3,13 @@ package io.kvorum.cli;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.SnapshotSettingsReader;
 import io.kvorum.snapshots.BucketDownload;
-import io.kvorum.snapshots.FoundSnapshot;
 import io.kvorum.snapshots.LocalSnapshots;
+import io.kvorum.snapshots.ResolvedSnapshot;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.snapshots.SnapshotClient;
 import io.kvorum.snapshots.SnapshotEndpoint;
-import io.kvorum.snapshots.SnapshotRefused;
-import io.kvorum.snapshots.WantedToken;
+import io.kvorum.snapshots.SnapshotOperationFailed;
+import io.kvorum.snapshots.TokenSelection;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -127,24 +127,25 @@ final class SnapshotFlags {
      * Finds a snapshot without contacting a server. Searches S3 for {@code --etcd-s3} or an S3 address, unless a local file has that
      * name; otherwise searches this host.
      */
-    FoundSnapshot find(String text, PrintWriter err) {
+    ResolvedSnapshot find(String text, PrintWriter err) {
         boolean isInBucket =
                 BucketDownload.isAddress(text) || (Boolean.TRUE.equals(isForS3) && !Files.isRegularFile(Path.of(text)));
         if (!isInBucket) {
-            return FoundSnapshot.onDisk(local(err).find(text));
+            return ResolvedSnapshot.onDisk(local(err).find(text));
         }
         var files = new ConfigurationFiles(NodeSettings.CONFIG_FILE);
         S3Options options =
                 SnapshotSettingsReader.s3(files, config, System.getenv()).under(S3Options.of(s3.given()));
         Path folder = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
-        return FoundSnapshot.inBucket(new BucketDownload(options, err::println), text, folder);
+        return ResolvedSnapshot.inBucket(new BucketDownload(options, err::println), text, folder);
     }
 
     /** Like {@link LocalSnapshots#inspect}, for a local or S3 snapshot. If the command line has a token, only that token is checked. */
-    JsonNode inspect(FoundSnapshot found, PrintWriter err) {
+    JsonNode inspect(ResolvedSnapshot found, PrintWriter err) {
         Path folder = dataDir.resolve("server");
         boolean isTyped = command.commandLine().getParseResult().hasMatchedOption("--token");
-        WantedToken wanted = isTyped ? WantedToken.exactly(folder, token()) : WantedToken.ofSettings(folder, token());
+        TokenSelection wanted =
+                isTyped ? TokenSelection.exactly(folder, token()) : TokenSelection.ofSettings(folder, token());
         return local(err).inspect(found.file(), wanted).put("file", found.place());
     }
 
@@ -156,7 +157,7 @@ final class SnapshotFlags {
                     ? Files.readString(dataDir.resolve("server/token")).strip()
                     : given;
         } catch (IOException e) {
-            throw new SnapshotRefused("cannot read the cluster token: " + e, e);
+            throw new SnapshotOperationFailed("cannot read the cluster token: " + e, e);
         }
     }
 

@@ -28,7 +28,7 @@ final class SnapshotListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DocumentFormat chosen = output.format();
+        OutputFormat chosen = output.format();
         JsonNode list = flags.ask(flags.request("list"), spec.commandLine().getErr());
         PrintWriter out = spec.commandLine().getOut();
         switch (chosen) {

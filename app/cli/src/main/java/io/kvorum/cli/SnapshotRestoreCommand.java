@@ -3,8 +3,8 @@ package io.kvorum.cli;
 import io.kvorum.server.BundleRestore;
 import io.kvorum.server.Logging;
 import io.kvorum.snapshots.Bundle;
-import io.kvorum.snapshots.FoundSnapshot;
-import io.kvorum.snapshots.SnapshotRefused;
+import io.kvorum.snapshots.ResolvedSnapshot;
+import io.kvorum.snapshots.SnapshotOperationFailed;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     private SnapshotFlags flags;
 
     @Mixin
-    private SealFlags seal;
+    private BundleEncryptionFlags seal;
 
     @Option(names = "--dry-run", description = "Show what would be restored without changing anything.")
     private boolean isDryRun;
@@ -68,7 +68,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         ObjectNode request = flags.request("restore-namespace");
         PrintWriter err = spec.commandLine().getErr();
         JsonNode result;
-        try (FoundSnapshot found = flags.find(snapshot, err)) {
+        try (ResolvedSnapshot found = flags.find(snapshot, err)) {
             request.put("file", found.file().toAbsolutePath().toString())
                     .put("namespace", wanted)
                     .put("dryRun", isDryRun);
@@ -106,10 +106,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     private int show() {
         PrintWriter err = spec.commandLine().getErr();
         PrintWriter out = spec.commandLine().getOut();
-        try (FoundSnapshot found = flags.find(snapshot, err)) {
+        try (ResolvedSnapshot found = flags.find(snapshot, err)) {
             String command = "server --cluster-reset --cluster-reset-restore-path=" + found.place();
             if (!isDryRun) {
-                throw new SnapshotRefused("stop this server and all others, then run: %s %s"
+                throw new SnapshotOperationFailed("stop this server and all others, then run: %s %s"
                         .formatted(spec.root().name(), command));
             }
             JsonNode seen = flags.inspect(found, err);

@@ -1,6 +1,6 @@
 package io.kvorum.cli;
 
-import io.kvorum.pki.Seal;
+import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.server.BundleRestore;
 import io.kvorum.snapshots.Bundle;
 import java.io.PrintWriter;
@@ -51,11 +51,11 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     private @Nullable Path bundle;
 
     @Mixin
-    private SealFlags seal;
+    private BundleEncryptionFlags seal;
 
     @Override
     public Integer call() {
-        Optional<Seal> closing = bundle == null ? Optional.empty() : Optional.of(seal.toClose());
+        Optional<EnvelopeKey> closing = bundle == null ? Optional.empty() : Optional.of(seal.toClose());
         ObjectNode request = flags.request("save");
         if (name != null) {
             request.putArray("name").add(name);

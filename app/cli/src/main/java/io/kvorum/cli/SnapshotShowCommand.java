@@ -1,6 +1,6 @@
 package io.kvorum.cli;
 
-import io.kvorum.snapshots.FoundSnapshot;
+import io.kvorum.snapshots.ResolvedSnapshot;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,10 +30,10 @@ final class SnapshotShowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DocumentFormat chosen = output.format();
+        OutputFormat chosen = output.format();
         PrintWriter err = spec.commandLine().getErr();
         PrintWriter out = spec.commandLine().getOut();
-        try (FoundSnapshot found = flags.find(snapshot, err)) {
+        try (ResolvedSnapshot found = flags.find(snapshot, err)) {
             JsonNode seen = flags.inspect(found, err);
             switch (chosen) {
                 case TABLE -> table(seen, out);

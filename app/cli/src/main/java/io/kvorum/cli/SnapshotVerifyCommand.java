@@ -1,7 +1,7 @@
 package io.kvorum.cli;
 
-import io.kvorum.snapshots.FoundSnapshot;
 import io.kvorum.snapshots.LocalSnapshots;
+import io.kvorum.snapshots.ResolvedSnapshot;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,11 +34,11 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DocumentFormat chosen = output.format();
+        OutputFormat chosen = output.format();
         PrintWriter err = spec.commandLine().getErr();
         PrintWriter out = spec.commandLine().getOut();
         JsonNode seen;
-        try (FoundSnapshot found = flags.find(snapshot, err)) {
+        try (ResolvedSnapshot found = flags.find(snapshot, err)) {
             seen = flags.inspect(found, err);
             switch (chosen) {
                 case TABLE -> {

@@ -206,7 +206,7 @@ final class TokenCommand implements Runnable {
             PrintWriter out = spec.commandLine().getOut();
             try (TokenClient admin = where.openToRead()) {
                 if (output == Output.json) {
-                    out.println(DocumentFormat.JSON.text(document(admin.list())));
+                    out.println(OutputFormat.JSON.text(document(admin.list())));
                     return 0;
                 }
                 Instant now = Instant.now();

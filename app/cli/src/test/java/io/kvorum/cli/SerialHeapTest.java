@@ -51,7 +51,7 @@ final class SerialHeapTest {
         }
     }
 
-    private static void printSizes(HeapCollector.Heap heap) {
+    private static void printSizes(HeapSizeController.Heap heap) {
         System.out.println(edenBytes());
         for (boolean isYoungLarge : List.of(true, false)) {
             heap.collect(isYoungLarge);

@@ -2,7 +2,7 @@ package io.kvorum.controlplane;
 
 import io.kvorum.apiserver.ApiServerConfig;
 import io.kvorum.apiserver.admission.AdmissionSettings;
-import io.kvorum.apiserver.admission.LostNodes;
+import io.kvorum.apiserver.admission.NodeTolerationDefaults;
 import io.kvorum.apiserver.admission.PodSecuritySettings;
 import io.kvorum.apiserver.audit.AuditArguments;
 import io.kvorum.apiserver.authn.external.AuthenticationArguments;
@@ -22,14 +22,14 @@ record ApiSettings(
     static ApiSettings of(ControlPlaneSettings settings) {
         Arguments arguments = new Arguments(settings.arguments().apiServer());
         ApiServerConfig.Limits limits = ApiServerConfig.Limits.STANDARD;
-        LostNodes lostNodes = settings.failOver().lostNodes();
+        NodeTolerationDefaults lostNodes = settings.failOver().lostNodes();
         return new ApiSettings(
                 new ApiServerConfig.Limits(
                         arguments.number("max-requests-inflight", limits.maxReading()),
                         arguments.number("max-mutating-requests-inflight", limits.maxMutating()),
                         arguments.duration("request-timeout", limits.requestTimeout())),
                 new AdmissionSettings(
-                        new LostNodes(
+                        new NodeTolerationDefaults(
                                 arguments.number("default-not-ready-toleration-seconds", lostNodes.notReadySeconds()),
                                 arguments.number(
                                         "default-unreachable-toleration-seconds", lostNodes.unreachableSeconds())),

@@ -8,10 +8,10 @@ import io.kvorum.membership.ApiServerAddresses;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.registry.Registry;
-import io.kvorum.registry.ValueSeal;
+import io.kvorum.registry.ValueEncryption;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.store.Store;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -21,13 +21,13 @@ import java.util.List;
 
 /**
  * Starts one server's datastore, API server, controllers and scheduler in separate steps. The caller can start other components in
- * between, and stops everything by closing its {@link Parts}. Not thread-safe.
+ * between, and stops everything by closing its {@link ShutdownStack}. Not thread-safe.
  */
 public final class ControlPlane {
     private final ControlPlaneSettings settings;
     private final ApiSettings apiSettings;
     private final ServerCertificates certificates;
-    private final Parts parts;
+    private final ShutdownStack parts;
     private final InstantSource clock;
     private final PrometheusRegistry metrics = new PrometheusRegistry();
 
@@ -36,7 +36,7 @@ public final class ControlPlane {
      * @throws io.kvorum.model.OperatorError if an API server argument is invalid
      */
     public ControlPlane(
-            ControlPlaneSettings settings, ServerCertificates certificates, Parts parts, InstantSource clock) {
+            ControlPlaneSettings settings, ServerCertificates certificates, ShutdownStack parts, InstantSource clock) {
         this.settings = settings;
         this.apiSettings = ApiSettings.of(settings);
         this.certificates = certificates;
@@ -54,8 +54,10 @@ public final class ControlPlane {
      *
      * @throws io.kvorum.model.OperatorError if it cannot be opened, or if this server was removed from its cluster
      */
-    public StoreStart.Opened openStore(ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
-        StoreStart.Opened opened = StoreStart.open(settings, certificates, names, member, origin, clock);
+    public EmbeddedStoreStartup.Opened openStore(
+            ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
+        EmbeddedStoreStartup.Opened opened =
+                EmbeddedStoreStartup.open(settings, certificates, names, member, origin, clock);
         parts.started("store", opened.store()).clusterVersion().start();
         return opened;
     }
@@ -66,8 +68,8 @@ public final class ControlPlane {
      * @param tunnels connections to kubelets that cannot be reached directly
      * @param seal encrypts Secrets at rest
      */
-    public ApiServer startApi(Store store, ClusterMembership servers, KubeletTunnels tunnels, ValueSeal seal) {
-        var api = new ApiStart(settings, apiSettings, certificates, tunnels, metrics, clock);
+    public ApiServer startApi(Store store, ClusterMembership servers, KubeletTunnels tunnels, ValueEncryption seal) {
+        var api = new ApiServerFactory(settings, apiSettings, certificates, tunnels, metrics, clock);
         Registry registry = parts.started("registry", api.registry(store, seal));
         registry.holdAllKinds();
         ApiServerAddresses running = parts.started(

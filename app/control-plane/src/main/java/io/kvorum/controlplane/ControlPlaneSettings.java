@@ -20,7 +20,7 @@ public record ControlPlaneSettings(
         InetSocketAddress peer,
         InetSocketAddress advertised,
         ClusterNetwork network,
-        FailOverProfile failOver,
+        FailoverProfile failOver,
         Arguments arguments) {
     /** The etcd peer port. Only tests use another one. */
     public static final int PEER_PORT = 2380;

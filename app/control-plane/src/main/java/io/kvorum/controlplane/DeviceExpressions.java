@@ -2,10 +2,10 @@ package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceAttribute;
-import io.kvorum.cel.Budget;
+import io.kvorum.cel.CompilationFailed;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.DeviceExpression;
 import io.kvorum.cel.EvaluationFailed;
-import io.kvorum.cel.ExpressionRefused;
 import io.kvorum.scheduler.devices.AllocationFailed;
 import io.kvorum.scheduler.devices.DeviceSelectors;
 import java.util.LinkedHashMap;
@@ -28,25 +28,25 @@ final class DeviceExpressions implements DeviceSelectors {
 
     @Override
     public boolean matches(String expression, String driver, Device device) {
-        return matches(expression, driver, device, Budget.ofRequest());
+        return matches(expression, driver, device, CostBudget.ofRequest());
     }
 
     @Override
     public DeviceSelectors forSearch() {
-        Budget budget = Budget.ofRequest();
+        CostBudget budget = CostBudget.ofRequest();
         return (expression, driver, device) -> matches(expression, driver, device, budget);
     }
 
-    private boolean matches(String expression, String driver, Device device, Budget budget) {
+    private boolean matches(String expression, String driver, Device device, CostBudget budget) {
         try {
             return compiled(expression).matches(driver, json(device), budget);
-        } catch (ExpressionRefused | EvaluationFailed failure) {
+        } catch (CompilationFailed | EvaluationFailed failure) {
             throw new AllocationFailed("device %s of driver %s: selector \"%s\": %s"
                     .formatted(device.getName(), driver, expression, failure.getMessage()));
         }
     }
 
-    private synchronized DeviceExpression compiled(String expression) throws ExpressionRefused {
+    private synchronized DeviceExpression compiled(String expression) throws CompilationFailed {
         DeviceExpression known = compiled.get(expression);
         if (known == null) {
             known = DeviceExpression.compile(expression);

@@ -2,7 +2,7 @@ package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Informers;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 
 /** Cluster-wide work that the leader does in addition to the controllers and the scheduler. */
 public interface LeaderTask {
@@ -12,5 +12,5 @@ public interface LeaderTask {
      * @param running collects the started components; closed when the term ends or another task fails to start
      * @param client its writes fail once another server is the leader
      */
-    void begin(Parts running, KubernetesClient client, Informers informers);
+    void begin(ShutdownStack running, KubernetesClient client, Informers informers);
 }

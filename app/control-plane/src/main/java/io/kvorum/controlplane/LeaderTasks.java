@@ -6,7 +6,7 @@ import io.kvorum.client.Informers;
 import io.kvorum.controllers.manager.ControllerManager;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.http.Endpoint;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.scheduler.Scheduler;
 import io.kvorum.scheduler.SchedulerConfig;
@@ -64,7 +64,7 @@ final class LeaderTasks implements AutoCloseable {
 
     private final Thread thread;
     /** The components of the current leadership term. */
-    private Parts running = new Parts();
+    private ShutdownStack running = new ShutdownStack();
 
     /** True while the tasks start, which blocks until the API responds. */
     private boolean isStarting;
@@ -195,7 +195,7 @@ final class LeaderTasks implements AutoCloseable {
 
     private void end() {
         running.close();
-        running = new Parts();
+        running = new ShutdownStack();
         if (isLeading) {
             isLeading = false;
             LOG.atInfo().log("this server is no longer the leader");

@@ -13,12 +13,12 @@ import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
-import io.kvorum.registry.ValueSeal;
+import io.kvorum.registry.ValueEncryption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,11 +39,11 @@ public final class LocalControlPlane implements AutoCloseable {
     private static final String NODE = "local";
 
     private final ServerCertificates certificates;
-    private final Parts parts;
+    private final ShutdownStack parts;
     private final ApiServer api;
     private final URI address;
 
-    private LocalControlPlane(ServerCertificates certificates, Parts parts, ApiServer api, URI address) {
+    private LocalControlPlane(ServerCertificates certificates, ShutdownStack parts, ApiServer api, URI address) {
         this.certificates = certificates;
         this.parts = parts;
         this.api = api;
@@ -57,7 +57,7 @@ public final class LocalControlPlane implements AutoCloseable {
      * @throws OperatorError if startup fails; nothing is left running
      */
     public static LocalControlPlane start(Path folder) throws InterruptedException {
-        var parts = new Parts();
+        var parts = new ShutdownStack();
         try {
             return start(folder, parts);
         } catch (InterruptedException | RuntimeException e) {
@@ -69,8 +69,8 @@ public final class LocalControlPlane implements AutoCloseable {
         }
     }
 
-    private static LocalControlPlane start(Path folder, Parts parts) throws InterruptedException, IOException {
-        parts.started("data directory lock", DataFolderLock.take(folder));
+    private static LocalControlPlane start(Path folder, ShutdownStack parts) throws InterruptedException, IOException {
+        parts.started("data directory lock", DataDirectoryLock.take(folder));
         InstantSource clock = InstantSource.system();
         var certificates = ServerCertificates.open(folder.resolve("tls"), clock);
         var api = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
@@ -80,7 +80,7 @@ public final class LocalControlPlane implements AutoCloseable {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort()),
                 api,
                 ClusterNetwork.STANDARD,
-                FailOverProfile.of(false),
+                FailoverProfile.of(false),
                 ControlPlaneSettings.Arguments.NONE);
         StoreOrigin origin = StoreOrigin.of(folder, false);
         MemberIdentity member = MemberIdentity.ensure(settings.storeFolder(), NODE, null);
@@ -92,12 +92,12 @@ public final class LocalControlPlane implements AutoCloseable {
 
         var plane = new ControlPlane(settings, certificates, parts, clock);
         var store = plane.openStore(names, member, origin).store();
-        if (!StoreStart.awaitLeader(store, START_LIMIT)) {
+        if (!EmbeddedStoreStartup.awaitLeader(store, START_LIMIT)) {
             throw new OperatorError(
                     "the store in %s has no leader after %d s".formatted(folder, START_LIMIT.toSeconds()));
         }
         ApiServer apiServer = plane.startApi(
-                store, new EtcdMembership(folder, store, member), KubeletTunnels.none(), ValueSeal.none());
+                store, new EtcdMembership(folder, store, member), KubeletTunnels.none(), ValueEncryption.none());
         var listener = parts.started(
                 "HTTPS listener",
                 new HttpsServer(

@@ -28,14 +28,14 @@ class AggregatedApiTest {
     void apiServiceIsAvailableOnceItsServerResponds() throws Exception {
         try (LocalControlPlane plane = LocalControlPlane.start(folder.resolve("plane"));
                 KubernetesClient client = plane.client()) {
-            HttpsServer server = OtherApiServer.start(
+            HttpsServer server = ExtensionApiServer.start(
                     folder,
                     client,
                     exchange -> exchange.respond(
                             isReady.get() ? 200 : 500,
                             "application/json",
                             "{\"kind\":\"APIResourceList\",\"resources\":[]}".getBytes(StandardCharsets.UTF_8)));
-            OtherApiServer.register(client, server.addresses().getFirst().getPort(), "example.test", "v1");
+            ExtensionApiServer.register(client, server.addresses().getFirst().getPort(), "example.test", "v1");
 
             awaitCondition(client, "False", "FailedDiscoveryCheck");
             isReady.set(true);

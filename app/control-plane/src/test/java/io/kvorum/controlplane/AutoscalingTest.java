@@ -35,12 +35,12 @@ class AutoscalingTest {
     void deploymentScalesWithPodUsage() throws Exception {
         try (LocalControlPlane plane = LocalControlPlane.start(folder.resolve("plane"));
                 KubernetesClient client = plane.client()) {
-            HttpsServer server = OtherApiServer.start(
+            HttpsServer server = ExtensionApiServer.start(
                     folder,
                     client,
                     exchange -> exchange.respond(
                             200, "application/json", metrics.get().getBytes(StandardCharsets.UTF_8)));
-            OtherApiServer.register(client, server.addresses().getFirst().getPort(), "metrics.k8s.io", "v1beta1");
+            ExtensionApiServer.register(client, server.addresses().getFirst().getPort(), "metrics.k8s.io", "v1beta1");
             deploy(client);
             String pod = runPod(client);
             metrics.set("""

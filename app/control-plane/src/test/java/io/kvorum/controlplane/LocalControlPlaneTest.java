@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.pki.PinnedServerTrust;
+import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
 import java.net.http.HttpClient;
@@ -63,7 +63,7 @@ class LocalControlPlaneTest {
 
     private static String ready(LocalControlPlane plane) throws Exception {
         var context = Trust.clientContext(
-                new PinnedServerTrust(plane.authorities()), new ReloadableKeyManager(plane.administrator()));
+                new ClusterCaTrustManager(plane.authorities()), new ReloadableKeyManager(plane.administrator()));
         try (HttpClient http = HttpClient.newBuilder().sslContext(context).build()) {
             return http.send(
                             HttpRequest.newBuilder(plane.address().resolve("/readyz"))

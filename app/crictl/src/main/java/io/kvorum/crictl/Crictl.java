@@ -3,7 +3,7 @@ package io.kvorum.crictl;
 import io.kvorum.cri.CriException;
 import io.kvorum.crictl.command.CommandTree;
 import io.kvorum.crictl.session.Failure;
-import io.kvorum.crictl.session.Notices;
+import io.kvorum.crictl.session.StderrLog;
 import io.kvorum.etcdctl.CommandProcess;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -24,7 +24,7 @@ public final class Crictl {
     /** Runs one command and returns its exit code: 0, 1, or that of the command run in a container. */
     public static int run(
             String[] args, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
-        Notices notices = new Notices(err);
+        StderrLog notices = new StderrLog(err);
         try {
             CommandTree.run(List.of(args), environment, in, out, err);
             return 0;

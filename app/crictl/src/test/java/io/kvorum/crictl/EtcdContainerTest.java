@@ -17,7 +17,7 @@ class EtcdContainerTest {
     Path folder;
 
     private FakeRuntime runtime;
-    private Player player;
+    private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
@@ -26,7 +26,7 @@ class EtcdContainerTest {
         Files.writeString(folder.resolve("server/db/etcd/name"), "node-1-0123abcd\n");
         Files.writeString(folder.resolve("server/tls/etcd/client.key"), "key");
         runtime = new FakeRuntime(folder);
-        player = new Player(folder, runtime.socket);
+        player = new CrictlRunner(folder, runtime.socket);
     }
 
     @AfterEach
@@ -67,7 +67,7 @@ class EtcdContainerTest {
                 .contains("etcdctl version");
         assertThat(player.out("exec", "--state", "exited", "-q", "etcdctl", "version"))
                 .contains("etcdctl version");
-        Player.Result other = player.run("exec", "-it", id(), "sh");
+        CrictlRunner.Result other = player.run("exec", "-it", id(), "sh");
         assertThat(other.exitCode()).isEqualTo(126);
         assertThat(other.err())
                 .isEqualTo("ERRO[0000] etcd runs inside the server's process; only etcdctl can be run in it,"
@@ -76,7 +76,7 @@ class EtcdContainerTest {
 
     @Test
     void etcdctlsErrorIsNotRepeated() {
-        Player.Result result = player.run("exec", id(), "etcdctl", "nonsense");
+        CrictlRunner.Result result = player.run("exec", id(), "etcdctl", "nonsense");
 
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err())
@@ -112,9 +112,9 @@ class EtcdContainerTest {
     @Test
     void itIsListedWhileTheRuntimeIsDown() throws Exception {
         String id = id();
-        Player alone = new Player(folder, folder.resolve("nowhere.sock"));
+        CrictlRunner alone = new CrictlRunner(folder, folder.resolve("nowhere.sock"));
 
-        Player.Result result = alone.run("ps", "-aq", "--name", "etcd");
+        CrictlRunner.Result result = alone.run("ps", "-aq", "--name", "etcd");
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.out()).isEqualTo(id + "\n");

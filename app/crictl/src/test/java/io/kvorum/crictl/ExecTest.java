@@ -20,12 +20,12 @@ class ExecTest {
     Path folder;
 
     private FakeRuntime runtime;
-    private Player player;
+    private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
         runtime = new FakeRuntime(folder);
-        player = new Player(folder, runtime.socket);
+        player = new CrictlRunner(folder, runtime.socket);
     }
 
     @AfterEach
@@ -49,7 +49,7 @@ class ExecTest {
         try (StreamingServer server = new StreamingServer(7, false)) {
             runtime.streamUrl = server.url();
 
-            Player.Result result = player.run("exec", "c", "false");
+            CrictlRunner.Result result = player.run("exec", "c", "false");
 
             assertThat(result.exitCode()).isEqualTo(7);
             assertThat(result.err()).endsWith("command terminated with exit code 7\n");

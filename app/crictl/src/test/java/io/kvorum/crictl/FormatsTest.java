@@ -30,12 +30,12 @@ class FormatsTest {
     Path folder;
 
     private FakeRuntime runtime;
-    private Player player;
+    private CrictlRunner player;
 
     @BeforeEach
     void fill() throws Exception {
         runtime = new FakeRuntime(folder);
-        player = new Player(folder, runtime.socket);
+        player = new CrictlRunner(folder, runtime.socket);
         runtime.containers.add(container(JOB, "job", ContainerState.CONTAINER_EXITED, Duration.ofDays(3)));
         runtime.containers.add(container(WEB, "web", ContainerState.CONTAINER_RUNNING, Duration.ofHours(3)));
         runtime.pods.add(PodSandbox.newBuilder()

@@ -19,12 +19,12 @@ class LogsTest {
     Path folder;
 
     private FakeRuntime runtime;
-    private Player player;
+    private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
         runtime = new FakeRuntime(folder);
-        player = new Player(folder, runtime.socket);
+        player = new CrictlRunner(folder, runtime.socket);
         Files.writeString(folder.resolve("0.log"), "2026-01-01T09:00:00.000000000Z stdout F of before\n");
         Path log = Files.writeString(folder.resolve("1.log"), """
                 2026-01-01T10:00:00.000000000Z stdout F one
@@ -49,7 +49,7 @@ class LogsTest {
 
     @Test
     void stdoutAndStderrStaySeparate() {
-        Player.Result result = player.run("logs", "c");
+        CrictlRunner.Result result = player.run("logs", "c");
 
         assertThat(result.out()).isEqualTo("one\nhalf a line\n");
         assertThat(result.err()).isEqualTo("bad\n");

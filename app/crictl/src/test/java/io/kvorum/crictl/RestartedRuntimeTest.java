@@ -3,7 +3,7 @@ package io.kvorum.crictl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cri.CriClient;
-import io.kvorum.cri.RuntimeSocket;
+import io.kvorum.cri.RuntimeChannel;
 import io.kvorum.etcdctl.wire.UnixChannel;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class RestartedRuntimeTest {
     void aRuntimeThatWasRestartedBetweenTwoCallsIsReachedAgain() throws Exception {
         try (FakeRuntime before = new FakeRuntime(folder);
                 FakeRuntime after = new FakeRuntime(folder);
-                RuntimeSocket anew = new RuntimeSocket(after.socket);
+                RuntimeChannel anew = new RuntimeChannel(after.socket);
                 UnixChannel channel = UnixChannel.open(before.socket, anew)) {
             CriClient client = new CriClient(channel, () -> {});
             assertThat(client.version().getRuntimeName()).isEqualTo("containerd");

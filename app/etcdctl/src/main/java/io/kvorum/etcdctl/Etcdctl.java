@@ -3,10 +3,10 @@ package io.kvorum.etcdctl;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.kvorum.etcdctl.command.CommandTree;
-import io.kvorum.etcdctl.print.Unsupported;
+import io.kvorum.etcdctl.print.UnsupportedOutputFormat;
 import io.kvorum.etcdctl.session.Failure;
+import io.kvorum.etcdctl.wire.ConnectionException;
 import io.kvorum.etcdctl.wire.Failures;
-import io.kvorum.etcdctl.wire.WireException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -28,9 +28,9 @@ public final class Etcdctl {
             return CommandTree.run(List.of(args), environment, in, out, err);
         } catch (Failure e) {
             return fail(e.exitCode(), e.text(), err);
-        } catch (Unsupported e) {
+        } catch (UnsupportedOutputFormat e) {
             return fail(Failure.Code.BAD_FEATURE.number(), String.valueOf(e.getMessage()), err);
-        } catch (WireException e) {
+        } catch (ConnectionException e) {
             Failure.Code code = switch (e.stage()) {
                 case FILES -> Failure.Code.BAD_ARGUMENTS;
                 case AUTHENTICATION -> Failure.Code.BAD_CONNECTION;

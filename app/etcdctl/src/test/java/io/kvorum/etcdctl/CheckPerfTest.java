@@ -17,7 +17,7 @@ class CheckPerfTest {
     void aCheckWritesAtItsRateReportsAndCleansUp() throws Exception {
         assumeTrue(RealEtcd.installed(), "no real etcd in /usr/bin to measure");
         try (RealEtcd etcd = new RealEtcd(folder, 1, false)) {
-            Player ours = new Player(etcd, false, List.of("--endpoints=" + etcd.endpoints()));
+            SessionRunner ours = new SessionRunner(etcd, false, List.of("--endpoints=" + etcd.endpoints()));
 
             String said = ours.play("check perf --load s --seconds 2 --prefix /perf/ --auto-compact --auto-defrag");
 

@@ -52,8 +52,8 @@ class GoldenSessionTest {
     void threeMembersMatchUpstream() throws Exception {
         try (RealEtcd both = new RealEtcd(folder.resolve("both"), 3, false)) {
             // one cluster for both: the order of members depends on their ids
-            Player real = new Player(both, true, always(both, false));
-            Player ours = new Player(both, false, always(both, false));
+            SessionRunner real = new SessionRunner(both, true, always(both, false));
+            SessionRunner ours = new SessionRunner(both, false, always(both, false));
             assertThat(differences("members", real, ours)).isEmpty();
         }
     }
@@ -66,8 +66,8 @@ class GoldenSessionTest {
     private void compare(String session, int members, boolean tls) throws Exception {
         try (RealEtcd first = new RealEtcd(folder.resolve("real"), members, tls);
                 RealEtcd second = new RealEtcd(folder.resolve("ours"), members, tls)) {
-            Player real = new Player(first, true, always(first, tls));
-            Player ours = new Player(second, false, always(second, tls));
+            SessionRunner real = new SessionRunner(first, true, always(first, tls));
+            SessionRunner ours = new SessionRunner(second, false, always(second, tls));
             loadStreams(always(second, tls));
             assertThat(differences(session, real, ours)).isEmpty();
         }
@@ -81,7 +81,7 @@ class GoldenSessionTest {
         int _ = Etcdctl.run(command.toArray(String[]::new), Map.of(), InputStream.nullInputStream(), nowhere, nowhere);
     }
 
-    private static List<String> differences(String session, Player real, Player ours) throws Exception {
+    private static List<String> differences(String session, SessionRunner real, SessionRunner ours) throws Exception {
         List<String> differences = new ArrayList<>();
         for (String step : steps(session)) {
             String expected = real.play(step);

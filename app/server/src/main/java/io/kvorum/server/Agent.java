@@ -3,23 +3,23 @@ package io.kvorum.server;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
 import io.kvorum.client.TlsMaterial;
-import io.kvorum.controlplane.DataFolderLock;
-import io.kvorum.controlplane.FailOverProfile;
+import io.kvorum.controlplane.DataDirectoryLock;
+import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.http.BindFailed;
-import io.kvorum.kubelet.NodeAgent;
+import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.kubelet.containerd.PodNetwork;
-import io.kvorum.membership.ServerListFeed;
+import io.kvorum.membership.ServerListWatcher;
 import io.kvorum.membership.node.ClusterSettings;
-import io.kvorum.membership.node.Enrolment;
-import io.kvorum.membership.node.JoinRefused;
+import io.kvorum.membership.node.JoinRejected;
 import io.kvorum.membership.node.JoiningNode;
+import io.kvorum.membership.node.NodeBootstrap;
 import io.kvorum.membership.node.NodeCertificateRenewal;
 import io.kvorum.membership.node.NodeCredentials;
-import io.kvorum.membership.node.ServerAuthority;
+import io.kvorum.membership.node.ServerCaDiscovery;
 import io.kvorum.model.OperatorError;
-import io.kvorum.model.Parts;
-import io.kvorum.pki.PinnedServerTrust;
+import io.kvorum.model.ShutdownStack;
+import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
@@ -60,7 +60,7 @@ public final class Agent implements AutoCloseable {
     private final InstantSource clock = InstantSource.system();
     private final long begun = System.nanoTime();
     private final CountDownLatch asked;
-    private final Parts parts = new Parts();
+    private final ShutdownStack parts = new ShutdownStack();
 
     private Agent(AgentConfig config, CountDownLatch asked) {
         this.config = config;
@@ -78,7 +78,7 @@ public final class Agent implements AutoCloseable {
         try {
             agent.startParts();
             return agent;
-        } catch (BindFailed | JoinRefused | UncheckedIOException e) {
+        } catch (BindFailed | JoinRejected | UncheckedIOException e) {
             agent.close();
             throw new OperatorError(String.valueOf(e.getMessage()), e);
         } catch (InterruptedException e) {
@@ -92,45 +92,45 @@ public final class Agent implements AutoCloseable {
     }
 
     private void startParts() throws InterruptedException {
-        parts.started("data directory lock", DataFolderLock.take(config.dataDir()));
+        parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
         JoiningNode node = new JoiningNode(
                 config.node().name(),
                 List.of(config.node().address()),
                 config.server(),
                 config.agentFolder(),
                 PASSWORD_FILE);
-        PodNetwork lastNetwork = Enrolment.lastSettings(node)
-                .map(last -> AgentStart.podNetwork(last.flannelBackend()))
+        PodNetwork lastNetwork = NodeBootstrap.lastSettings(node)
+                .map(last -> KubeletStartup.podNetwork(last.flannelBackend()))
                 .orElse(PodNetwork.BUILT_IN);
         NodeRuntime begun = parts.started(
-                "container runtime", AgentStart.startRuntime(config.dataDir(), config.node(), lastNetwork));
+                "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));
         ServerToken token = token();
-        List<X509Certificate> authorities = new ServerAuthority(node, token, asked).find();
+        List<X509Certificate> authorities = new ServerCaDiscovery(node, token, asked).find();
         logProgress("retrieved the cluster CA");
 
         @Nullable LoadBalancer balancer = config.isBalanced() ? balancer(node, authorities) : null;
         URI servers = balancer == null
                 ? config.server()
                 : URI.create("https://127.0.0.1:" + balancer.address().getPort());
-        var enrolment = new Enrolment(node, token, authorities, servers, clock, asked);
+        var enrolment = new NodeBootstrap(node, token, authorities, servers, clock, asked);
         NodeCredentials credentials = enrolment.credentials();
         ClusterSettings settings = enrolment.settings(credentials);
-        PodNetwork network = AgentStart.podNetwork(settings.flannelBackend());
+        PodNetwork network = KubeletStartup.podNetwork(settings.flannelBackend());
         NodeRuntime runtime = network == lastNetwork
                 ? begun
                 : parts.started("container runtime with the cluster's pod network", begun.restartedIn(network));
         AgentKubeconfigs.write(config.agentFolder(), servers);
         logProgress("joined the cluster");
 
-        var clients = new AgentStart.Clients(
+        var clients = new KubeletStartup.Clients(
                 parts.started("kubelet client", client("kubelet", servers, credentials, credentials.kubelet())),
                 parts.started(
                         "service proxy client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
-        NodeAgent agent =
-                parts.started("kubelet", AgentStart.start(setup(credentials, settings), clients, runtime, clock));
+        Kubelet agent =
+                parts.started("kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
         if (settings.sharesImages()) {
-            new ImageSharing(
+            new RegistryMirrorStartup(
                             setup(credentials, settings).listener(),
                             credentials.kubelet(),
                             credentials.serverAuthorities(),
@@ -142,7 +142,7 @@ public final class Agent implements AutoCloseable {
         if (tunnels != null) {
             tunnels.servers(List.of(ServerAddress.of(config.server())));
         }
-        parts.started("server list", new ServerListFeed(clients.proxy(), list -> {
+        parts.started("server list", new ServerListWatcher(clients.proxy(), list -> {
                     if (balancer != null) {
                         balancer.servers(list);
                     }
@@ -156,7 +156,7 @@ public final class Agent implements AutoCloseable {
         awaitReady(agent);
     }
 
-    private void awaitReady(NodeAgent agent) throws InterruptedException {
+    private void awaitReady(Kubelet agent) throws InterruptedException {
         long end = System.nanoTime() + RUNNING_LIMIT.toNanos();
         while (asked.getCount() > 0 && System.nanoTime() < end) {
             if (agent.awaitRunningPods(LOOK)) {
@@ -177,7 +177,7 @@ public final class Agent implements AutoCloseable {
 
     private LoadBalancer balancer(JoiningNode node, List<X509Certificate> authorities) {
         PingCheck check = parts.started(
-                "server health checks", new PingCheck(new PinnedServerTrust(authorities), CHECK_DEADLINE));
+                "server health checks", new PingCheck(new ClusterCaTrustManager(authorities), CHECK_DEADLINE));
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), config.balancerPort());
         LoadBalancer balancer = parts.started(
                 "load balancer",
@@ -191,8 +191,8 @@ public final class Agent implements AutoCloseable {
 
     private ServerTunnels tunnels(NodeCredentials credentials) {
         return new ServerTunnels(
-                Trust.clientContext(new PinnedServerTrust(credentials.serverAuthorities()), credentials.kubelet()),
-                AgentStart.kubelet(config.node()),
+                Trust.clientContext(new ClusterCaTrustManager(credentials.serverAuthorities()), credentials.kubelet()),
+                KubeletStartup.kubelet(config.node()),
                 new SecureRandom());
     }
 
@@ -201,15 +201,15 @@ public final class Agent implements AutoCloseable {
         return Clients.overTls(
                 program,
                 servers,
-                TlsMaterial.certificate(new PinnedServerTrust(credentials.serverAuthorities()), identity));
+                TlsMaterial.certificate(new ClusterCaTrustManager(credentials.serverAuthorities()), identity));
     }
 
-    private AgentStart.NodeSetup setup(NodeCredentials credentials, ClusterSettings settings) {
-        return new AgentStart.NodeSetup(
+    private KubeletStartup.NodeSetup setup(NodeCredentials credentials, ClusterSettings settings) {
+        return new KubeletStartup.NodeSetup(
                 config.dataDir(),
                 config.node(),
-                AgentStart.network(
-                                NameServerFiles.of(config.node().resolvConf(), config.agentFolder()),
+                KubeletStartup.network(
+                                ResolvConfFiles.of(config.node().resolvConf(), config.agentFolder()),
                                 settings.clusterDns(),
                                 settings.clusterDomain(),
                                 settings.clusterCidr(),
@@ -217,8 +217,8 @@ public final class Agent implements AutoCloseable {
                                 settings.flannelBackend())
                         .with(settings.enforcesPolicies(), settings.leadsServices()),
                 settings.hasCloudController(),
-                FailOverProfile.of(settings.isEdgeFailOver()),
-                AgentStart.listener(
+                FailoverProfile.of(settings.isEdgeFailOver()),
+                KubeletStartup.listener(
                         config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())));
     }
 

@@ -1,15 +1,15 @@
 package io.kvorum.server;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.model.OperatorError;
-import io.kvorum.pki.Seal;
+import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.snapshots.Bundle;
 import io.kvorum.snapshots.BundleContent;
-import io.kvorum.snapshots.SnapshotRefused;
+import io.kvorum.snapshots.SnapshotOperationFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -38,18 +38,18 @@ public final class BundleRestore {
      *
      * @param notes receives progress messages
      * @return the final message for the user
-     * @throws SnapshotRefused if the bundle cannot be decrypted
+     * @throws SnapshotOperationFailed if the bundle cannot be decrypted
      * @throws OperatorError if the datastore cannot be restored; the existing data is unchanged
      */
-    public String run(Path file, Seal seal, InstantSource clock, Consumer<String> notes) {
+    public String run(Path file, EnvelopeKey seal, InstantSource clock, Consumer<String> notes) {
         var bundle = new Bundle(file);
         BundleContent content = bundle.content(seal);
         Path folder = dataFolder.resolve("server/db/snapshots");
         Path snapshot = folder.resolve("from-" + file.getFileName() + ".db");
         try {
-            Folders.createPrivate(folder);
+            Directories.createPrivate(folder);
         } catch (IOException e) {
-            throw new SnapshotRefused("cannot create the directory for %s: %s".formatted(snapshot, e), e);
+            throw new SnapshotOperationFailed("cannot create the directory for %s: %s".formatted(snapshot, e), e);
         }
         bundle.extract(snapshot);
         bundle.putFiles(content, folders(configFile, dataFolder), notes);
@@ -62,7 +62,7 @@ public final class BundleRestore {
                         "--data-dir=" + dataFolder),
                 environment,
                 new ConfigurationFiles(configFile));
-        return ServerReset.run(ServerConfigReader.read(settings, LocalMachine.read()), clock, notes);
+        return ServerReset.run(ServerConfigReader.read(settings, LocalHost.read()), clock, notes);
     }
 
     /** Returns the directories of a server's configuration and manifests. */

@@ -1,24 +1,24 @@
 package io.kvorum.server;
 
 import io.kvorum.controlplane.ControlPlane;
-import io.kvorum.controlplane.EtcdStart;
-import io.kvorum.controlplane.StoreStart;
-import io.kvorum.datastore.DatastoreMove;
+import io.kvorum.controlplane.EmbeddedStoreStartup;
+import io.kvorum.controlplane.EtcdApiStartup;
+import io.kvorum.datastore.DatastoreMigration;
 import io.kvorum.datastore.PortProbe;
-import io.kvorum.datastore.StoreFolders;
+import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.StoreOrigin;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.server.config.ServerConfig;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.StoreContent;
 import io.kvorum.snapshots.Snapshots;
 import io.kvorum.supervisor.ClusterApi;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,14 +35,14 @@ final class EmbeddedEtcd implements ServerStore {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
 
     private final ServerConfig config;
-    private final Parts parts;
+    private final ShutdownStack parts;
     private final InstantSource clock;
     private StoreOrigin origin = StoreOrigin.DISK;
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
 
     /** @param parts collects the started components */
-    EmbeddedEtcd(ServerConfig config, Parts parts, InstantSource clock) {
+    EmbeddedEtcd(ServerConfig config, ShutdownStack parts, InstantSource clock) {
         this.config = config;
         this.parts = parts;
         this.clock = clock;
@@ -54,10 +54,10 @@ final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public ServerFiles prepare() throws InterruptedException {
-        new DatastoreMove(
+        new DatastoreMigration(
                         config.datastoreSettings(),
                         clock,
-                        new StoreFolders(config.serverFolder(), config.agentFolder()))
+                        new RestoreDirectories(config.serverFolder(), config.agentFolder()))
                 .run();
         origin = StoreOrigin.of(config.serverFolder(), config.cluster().joins());
         join = origin == StoreOrigin.CLUSTER ? ServerJoin.prepare(config.joinSettings()) : null;
@@ -70,20 +70,21 @@ final class EmbeddedEtcd implements ServerStore {
     public ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException {
         // Check first: a member that starts and is then stopped again logs errors.
         PortProbe.requireFree(config.controlPlane().peer());
-        StoreStart.Opened opened = plane.openStore(files.names(), files.member(), origin);
+        EmbeddedStoreStartup.Opened opened = plane.openStore(files.names(), files.member(), origin);
         store = opened.store();
         // An interrupted reset may have updated only the log.
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), folder());
         String address = config.node().address();
-        parts.started("member discovery", StoreStart.search(config.controlPlane(), member, opened.log()));
+        parts.started("member discovery", EmbeddedStoreStartup.search(config.controlPlane(), member, opened.log()));
         if (join != null) {
-            join.takeIn(config.node().name(), member, EtcdStart.peerUrl(address), EtcdStart.clientUrl(address));
+            join.takeIn(
+                    config.node().name(), member, EtcdApiStartup.peerUrl(address), EtcdApiStartup.clientUrl(address));
         }
         awaitLeader();
         parts.started(
                 "etcd API",
-                EtcdStart.start(
-                        EtcdStart.config(
+                EtcdApiStartup.start(
+                        EtcdApiStartup.config(
                                 config.controlPlane(),
                                 config.listener().exposesStoreMetrics(),
                                 files.certificates(),
@@ -95,7 +96,7 @@ final class EmbeddedEtcd implements ServerStore {
 
     /** The other servers may still be down. This server then serves reads from its local data until they return. */
     private void awaitLeader() throws InterruptedException {
-        if (StoreStart.awaitLeader(store(), LEADER_LIMIT)) {
+        if (EmbeddedStoreStartup.awaitLeader(store(), LEADER_LIMIT)) {
             StoreOrigin.markVoted(folder());
         } else {
             LOG.atWarn()
@@ -110,7 +111,7 @@ final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
-    public FrozenContent content() {
+    public PointInTimeContent content() {
         return new StoreContent(store().freeze());
     }
 
@@ -123,11 +124,11 @@ final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public void refuseStopped() {
-        StoreStart.refuseStopped(config.controlPlane(), store());
+        EmbeddedStoreStartup.refuseStopped(config.controlPlane(), store());
     }
 
     @Override
-    public ServerPart snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
+    public ServerComponent snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
         return new Snapshots(config.snapshots(), config.node().name(), password, this::content, api, metrics);
     }
 }

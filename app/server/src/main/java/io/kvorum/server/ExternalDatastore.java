@@ -3,31 +3,31 @@ package io.kvorum.server;
 import io.kvorum.certificates.SharedBootstrapData;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.ControlPlaneSettings;
-import io.kvorum.controlplane.EtcdStart;
-import io.kvorum.datastore.ChangeOver;
-import io.kvorum.datastore.ChosenDatastore;
-import io.kvorum.datastore.DatastoreNote;
-import io.kvorum.datastore.MigrationMark;
+import io.kvorum.controlplane.EtcdApiStartup;
+import io.kvorum.datastore.DatastoreMarkerFile;
+import io.kvorum.datastore.LastSeenChangeFile;
+import io.kvorum.datastore.MigrationGuard;
+import io.kvorum.datastore.MigrationRequest;
 import io.kvorum.datastore.PortProbe;
-import io.kvorum.datastore.SeenChangeNote;
+import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.etcdserver.EtcdServerConfig;
 import io.kvorum.etcdserver.EtcdShim;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.DatastoreMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.model.OperatorError;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.DatabaseContent;
-import io.kvorum.snapshot.FrozenContent;
-import io.kvorum.snapshots.NoSnapshots;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshots.Snapshots;
+import io.kvorum.snapshots.UnsupportedSnapshots;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,10 +56,10 @@ final class ExternalDatastore implements ServerStore {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ServerConfig config;
-    private final ChosenDatastore datastore;
-    private final Parts parts;
+    private final SelectedDatastore datastore;
+    private final ShutdownStack parts;
     private final InstantSource clock;
-    private final ChangeOver changeOver;
+    private final MigrationRequest changeOver;
     private @Nullable Store store;
     /** The etcd API's addresses, if another process used one of them at startup. Written before requests arrive. */
     private volatile List<InetSocketAddress> missingPorts = List.of();
@@ -67,12 +67,12 @@ final class ExternalDatastore implements ServerStore {
     private volatile String toldObstacle = "";
 
     /** @param parts collects the started components */
-    ExternalDatastore(ServerConfig config, ChosenDatastore datastore, Parts parts, InstantSource clock) {
+    ExternalDatastore(ServerConfig config, SelectedDatastore datastore, ShutdownStack parts, InstantSource clock) {
         this.config = config;
         this.datastore = datastore;
         this.parts = parts;
         this.clock = clock;
-        this.changeOver = new ChangeOver(config.serverFolder());
+        this.changeOver = new MigrationRequest(config.serverFolder());
     }
 
     @Override
@@ -86,7 +86,7 @@ final class ExternalDatastore implements ServerStore {
         store = opened;
         whenItAnswers(() -> verified(opened));
         if (opened instanceof SqlStore database) {
-            var note = new SeenChangeNote(config.serverFolder().resolve("db/server/newest-change"), database);
+            var note = new LastSeenChangeFile(config.serverFolder().resolve("db/server/newest-change"), database);
             whenItAnswers(() -> {
                 note.confirm();
                 return note;
@@ -98,16 +98,16 @@ final class ExternalDatastore implements ServerStore {
                 config.serverFolder().resolve("db/server"), config.node().name(), null);
         var shared = new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder());
         ServerFiles files = whenItAnswers(() -> files(shared, self));
-        new DatastoreNote(config.serverFolder()).write(datastore);
+        new DatastoreMarkerFile(config.serverFolder()).write(datastore);
         return files;
     }
 
     private Store verified(Store opened) {
         if (datastore.isShared()) {
-            new MigrationMark(opened, config.datastoreSettings()).rejectIfMigrated();
+            new MigrationGuard(opened, config.datastoreSettings()).rejectIfMigrated();
         }
         if (!new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder()).exists()) {
-            new DatastoreNote(config.serverFolder()).rejectEmpty(datastore);
+            new DatastoreMarkerFile(config.serverFolder()).rejectEmpty(datastore);
         }
         return opened;
     }
@@ -203,7 +203,7 @@ final class ExternalDatastore implements ServerStore {
 
     /** Another process may have used the port since before this server offered the etcd API, so the server can run without it. */
     private void startEtcdShim(ServerFiles files) {
-        EtcdServerConfig served = EtcdStart.config(
+        EtcdServerConfig served = EtcdApiStartup.config(
                 config.controlPlane(),
                 config.listener().exposesStoreMetrics(),
                 files.certificates(),
@@ -240,16 +240,16 @@ final class ExternalDatastore implements ServerStore {
 
     private void deleteScratch() {
         try {
-            Folders.delete(scratch());
+            Directories.delete(scratch());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + scratch(), e);
         }
     }
 
     @Override
-    public FrozenContent content() {
+    public PointInTimeContent content() {
         try {
-            Folders.createPrivate(scratch());
+            Directories.createPrivate(scratch());
             return new DatabaseContent(store(), sizeBytes(), scratch());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a directory for the snapshot", e);
@@ -279,13 +279,13 @@ final class ExternalDatastore implements ServerStore {
     }
 
     @Override
-    public ServerPart snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
+    public ServerComponent snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
         if (store() instanceof SqlStore database) {
             DatastoreMetrics.register(database, metrics);
             if (!datastore.isShared()) {
                 return new Snapshots(config.snapshots(), config.node().name(), password, this::content, api, metrics);
             }
         }
-        return new NoSnapshots(datastore.backup());
+        return new UnsupportedSnapshots(datastore.backup());
     }
 }

@@ -108,7 +108,7 @@ public final class Logging {
 
     private static void setLevels(LoggerContext context, Logger root, boolean isVerbose) {
         if (!isVerbose) {
-            context.addTurboFilter(new RepeatFilter("com.alipay.sofa", System::nanoTime));
+            context.addTurboFilter(new RepeatedLogFilter("com.alipay.sofa", System::nanoTime));
         }
         root.setLevel(isVerbose ? Level.DEBUG : Level.INFO);
         QUIET.forEach(name -> context.getLogger(name).setLevel(isVerbose ? Level.INFO : Level.WARN));

@@ -1,6 +1,6 @@
 package io.kvorum.server;
 
-import io.kvorum.kubelet.NodeAgent;
+import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
@@ -22,9 +22,9 @@ final class NodeShutdown implements AutoCloseable {
     /** Time for the rest of the service to stop after the pods. */
     private static final Duration MARGIN = Duration.ofSeconds(90);
 
-    private final NodeAgent kubelet;
+    private final Kubelet kubelet;
 
-    NodeShutdown(NodeAgent kubelet) {
+    NodeShutdown(Kubelet kubelet) {
         this.kubelet = kubelet;
     }
 
@@ -35,7 +35,7 @@ final class NodeShutdown implements AutoCloseable {
             return;
         }
         LOG.atInfo().log("the host is shutting down, stopping pods");
-        ServiceManager.ofEnvironment().extendTimeout(settings.total().plus(MARGIN));
+        SystemdNotifier.ofEnvironment().extendTimeout(settings.total().plus(MARGIN));
         try {
             kubelet.shutDown();
             LOG.atInfo().log("all pods are stopped");

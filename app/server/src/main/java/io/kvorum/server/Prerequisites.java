@@ -48,7 +48,7 @@ public final class Prerequisites {
     }
 
     public static List<Finding> ofThisHost(boolean prefersBundledPrograms) {
-        Prerequisites host = new Prerequisites(Path.of("/"), AgentStart.programs(prefersBundledPrograms));
+        Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(prefersBundledPrograms));
         return Stream.of(List.of(user()), host.programs(), host.system())
                 .flatMap(List::stream)
                 .toList();

@@ -8,25 +8,25 @@ import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.certificates.CertificateRenewal;
 import io.kvorum.certificates.Certificates;
 import io.kvorum.certificates.ExpiryWarning;
-import io.kvorum.certificates.StagedAuthorities;
+import io.kvorum.certificates.StagedCaRotation;
 import io.kvorum.certificates.TokenRotation;
 import io.kvorum.client.Clients;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.controlplane.ControlPlane;
-import io.kvorum.controlplane.DataFolderLock;
+import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.controlplane.LeaderTask;
-import io.kvorum.datastore.ChosenDatastore;
+import io.kvorum.datastore.RestoreDirectories;
+import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.datastore.StorageVersion;
-import io.kvorum.datastore.StoreFolders;
-import io.kvorum.helmcontroller.HelmCharts;
+import io.kvorum.helmcontroller.HelmChartController;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
-import io.kvorum.kubelet.NodeAgent;
+import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.manifests.Addons;
 import io.kvorum.membership.ClusterMembership;
@@ -35,7 +35,7 @@ import io.kvorum.membership.UnreachableMembers;
 import io.kvorum.membership.node.OwnNodePassword;
 import io.kvorum.metrics.MetricsApi;
 import io.kvorum.model.OperatorError;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.network.dns.DnsService;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -48,7 +48,7 @@ import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodePasswords;
 import io.kvorum.supervisor.NodeTunnels;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.Supervisor;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -81,7 +81,7 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final InstantSource clock = InstantSource.system();
     private long begun;
-    private Parts parts = new Parts();
+    private ShutdownStack parts = new ShutdownStack();
     private @Nullable ServerStore store;
     private @Nullable HttpsServer listener;
     /** Holds the API port while the server restarts in-process. */
@@ -131,17 +131,17 @@ public final class Server implements AutoCloseable {
     }
 
     private void startParts() throws InterruptedException {
-        SecondCompiler.giveWay();
-        parts.started("data directory lock", DataFolderLock.take(config.dataDir()));
+        C2CompilerPriority.giveWay();
+        parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
         var storageVersion = new StorageVersion(config.serverFolder());
         storageVersion.rejectNewer();
-        StoreFolders folders = completeInterruptedChanges();
+        RestoreDirectories folders = completeInterruptedChanges();
         boolean isUpgrade =
-                !storageVersion.isOfThisRelease() && ChosenDatastore.hasLocalData(config.datastoreSettings());
+                !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
         if (meanwhile == null) {
             ServerPorts.refuseTaken(config.listener());
         }
-        ServerStore store = ChosenDatastore.of(config.datastoreSettings())
+        ServerStore store = SelectedDatastore.of(config.datastoreSettings())
                 .<ServerStore>map(datastore -> new ExternalDatastore(config, datastore, parts, clock))
                 .orElseGet(() -> new EmbeddedEtcd(config, parts, clock));
         this.store = store;
@@ -164,7 +164,7 @@ public final class Server implements AutoCloseable {
         logProgress("the API server is listening");
         config.failOver().announce();
         startVirtualAddresses(files.certificates(), serving.api());
-        @Nullable NodeAgent agent = runtime == null ? null : startAgent(files.certificates(), serving, runtime);
+        @Nullable Kubelet agent = runtime == null ? null : startAgent(files.certificates(), serving, runtime);
         awaitFirstObjects(serving.api());
         plane.startLeaderTasks(serving.api(), store.store(), leaderTask(serving));
         awaitRunningPods(agent);
@@ -181,7 +181,8 @@ public final class Server implements AutoCloseable {
     }
 
     /** The components that serve requests on the API port. */
-    private record Serving(ApiServer api, EventRecorder events, ClusterMembership membership, ServerPart snapshots) {}
+    private record Serving(
+            ApiServer api, EventRecorder events, ClusterMembership membership, ServerComponent snapshots) {}
 
     private Serving serve(ControlPlane plane, ServerFiles files, ClusterMembership membership) {
         Store store = serverStore().store();
@@ -200,7 +201,7 @@ public final class Server implements AutoCloseable {
         ApiServer api = plane.startApi(
                 store, membership, tunnels == null ? KubeletTunnels.none() : tunnels::door, secrets.seal());
         EventRecorder events = startEvents(certificates, api);
-        ServerPart snapshots = started(serverStore()
+        ServerComponent snapshots = started(serverStore()
                 .snapshots(token::password, new ClusterApi(api, certificates.supervisor()), plane.metrics()));
         Certificates upkeep = started(new Certificates(
                 config.certificates(),
@@ -208,7 +209,7 @@ public final class Server implements AutoCloseable {
                 files.names(),
                 token,
                 certificateListener(certificates, events)));
-        Supervisor supervisor = new SupervisorStart(config, certificates, clock)
+        Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, upkeep::joinedBy, tunnels, List.of(membership, secrets, snapshots, upkeep));
         listen(certificates, upkeep.servingKeys(), supervisor);
         if (tunnels != null) {
@@ -225,7 +226,7 @@ public final class Server implements AutoCloseable {
         if (ofApi != null || !config.listener().servicePool().isEmpty()) {
             parts.started(
                     "virtual IPs",
-                    new LeaderAddresses(
+                    new LeaderVirtualIps(
                             serverStore().store(),
                             config.node().address(),
                             ofApi,
@@ -248,7 +249,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Returns early if a migration is pending, because other servers wait for it to join. */
-    private void awaitRunningPods(@Nullable NodeAgent agent) throws InterruptedException {
+    private void awaitRunningPods(@Nullable Kubelet agent) throws InterruptedException {
         if (agent != null
                 && !whileStoreServes(
                         AGENT_LIMIT, limit -> serverStore().isToChange() || agent.awaitRunningPods(limit))) {
@@ -261,7 +262,7 @@ public final class Server implements AutoCloseable {
                 serving.events().record(thisNode(), EventRecorder.WARNING, UnreachableMembers.REASON, message);
         return (tasks, client, informers) -> {
             tasks.started("datastore membership", serving.membership().lead(client, informers, warning, clock));
-            new PackagedParts(config, clock).lead(tasks, client, informers);
+            new PackagedComponents(config, clock).lead(tasks, client, informers);
         };
     }
 
@@ -276,26 +277,26 @@ public final class Server implements AutoCloseable {
     private void startAddons(ServerCertificates certificates, Serving serving) {
         Set<String> disabled = new TreeSet<>(config.disabled());
         // a manifest with this name installs a replacement for the Helm controller
-        disabled.remove(HelmCharts.NAME);
+        disabled.remove(HelmChartController.NAME);
         started(new Addons(
                         config.serverFolder().resolve("manifests"),
                         disabled,
-                        new HelmController(config).definitions(),
+                        new HelmControllerStartup(config).definitions(),
                         new ClusterApi(serving.api(), certificates.supervisor()),
                         serving.events(),
                         clock))
                 .start();
     }
 
-    private <T extends ServerPart> T started(T part) {
+    private <T extends ServerComponent> T started(T part) {
         return parts.started(part.name(), part);
     }
 
     /** Completes an interrupted restore or CA rotation. */
-    private StoreFolders completeInterruptedChanges() {
-        var folders = new StoreFolders(config.serverFolder(), config.agentFolder());
+    private RestoreDirectories completeInterruptedChanges() {
+        var folders = new RestoreDirectories(config.serverFolder(), config.agentFolder());
         folders.finish(clock.instant());
-        StagedAuthorities.takeOver(config.serverFolder(), config.agentFolder(), clock.instant());
+        StagedCaRotation.takeOver(config.serverFolder(), config.agentFolder(), clock.instant());
         return folders;
     }
 
@@ -303,10 +304,10 @@ public final class Server implements AutoCloseable {
     private NodeRuntime startRuntime() {
         return parts.started(
                 "container runtime",
-                AgentStart.startRuntime(
+                KubeletStartup.startRuntime(
                         config.dataDir(),
                         config.node(),
-                        AgentStart.podNetwork(config.cluster().flannelBackend())));
+                        KubeletStartup.podNetwork(config.cluster().flannelBackend())));
     }
 
     private EventRecorder startEvents(ServerCertificates certificates, ApiServer api) {
@@ -369,12 +370,12 @@ public final class Server implements AutoCloseable {
     }
 
     /** A new cluster rejects its first node until the bootstrap objects exist; the kubelet retries. */
-    private NodeAgent startAgent(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
+    private Kubelet startAgent(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
             throws InterruptedException {
         ApiServer api = serving.api();
         Path folder = config.agentFolder();
         String name = config.node().name();
-        var clients = new AgentStart.Clients(
+        var clients = new KubeletStartup.Clients(
                 parts.started(
                         "kubelet client",
                         client("kubelet", api, certificates.live(certificates.kubelet(name, folder)))),
@@ -391,11 +392,11 @@ public final class Server implements AutoCloseable {
                         serving.membership().etcdAnnotations(config.node().address())));
         parts.started("DNS service", new DnsService(supervisor, config.network().clusterDns()))
                 .start();
-        NodeAgent agent = parts.started("kubelet", AgentStart.start(config, certificates, clients, runtime, clock));
+        Kubelet agent = parts.started("kubelet", KubeletStartup.start(config, certificates, clients, runtime, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
         if (config.cluster().sharesImages()) {
-            new ImageSharing(
-                            AgentStart.listener(config, certificates),
+            new RegistryMirrorStartup(
+                            KubeletStartup.listener(config, certificates),
                             certificates.live(certificates.kubelet(name, folder)),
                             certificates.serverAuthorities(),
                             agent)
@@ -468,7 +469,7 @@ public final class Server implements AutoCloseable {
         Objects.requireNonNull(listener).refuseNew();
         meanwhile = UnavailableApi.open(config);
         parts.close();
-        parts = new Parts();
+        parts = new ShutdownStack();
         listener = null;
         stopAsked = asked;
         try {

@@ -29,7 +29,7 @@ record ServerFiles(
      */
     static ServerFiles ensure(ServerConfig config, MemberIdentity member, boolean isNewCluster, InstantSource clock) {
         if (!Files.exists(config.serverFolder().resolve("tls/server-ca.crt"))) {
-            PlausibleClock.await(clock, CLOCK_TIMEOUT);
+            ClockCheck.await(clock, CLOCK_TIMEOUT);
         }
         var certificates = ServerCertificates.begin(config.serverFolder().resolve("tls"), clock);
         ServerToken token =
@@ -37,6 +37,6 @@ record ServerFiles(
         TokenFiles.showForAgents(config.serverFolder(), config.tokens().agentToken(), token);
         SecretsEncryption.OnDisk secretsKeys =
                 SecretsEncryption.read(config.serverFolder(), config.cluster().secretsEncryption(), isNewCluster);
-        return new ServerFiles(certificates, token, secretsKeys, member, ServingNames.of(config, member));
+        return new ServerFiles(certificates, token, secretsKeys, member, SubjectAltNames.of(config, member));
     }
 }

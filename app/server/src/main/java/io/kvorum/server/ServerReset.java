@@ -1,6 +1,6 @@
 package io.kvorum.server;
 
-import io.kvorum.controlplane.DataFolderLock;
+import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.datastore.ClusterReset;
 import io.kvorum.server.config.ServerConfig;
 import java.io.IOException;
@@ -14,9 +14,9 @@ public final class ServerReset {
 
     /** See {@link ClusterReset#run}. */
     public static String run(ServerConfig config, InstantSource clock, Consumer<String> notes) {
-        try (var _ = DataFolderLock.take(config.dataDir())) {
+        try (var _ = DataDirectoryLock.take(config.dataDir())) {
             var request = new ClusterReset.Request(
-                    config.recovery().snapshot(), config.snapshots(), () -> StoreReset.run(config, clock));
+                    config.recovery().snapshot(), config.snapshots(), () -> EtcdMembershipReset.run(config, clock));
             return ClusterReset.run(config.datastoreSettings(), request, clock, notes);
         } catch (IOException e) {
             throw new UncheckedIOException("cluster reset failed", e);

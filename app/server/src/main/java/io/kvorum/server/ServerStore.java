@@ -2,10 +2,10 @@ package io.kvorum.server;
 
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.membership.ClusterMembership;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Supplier;
 
@@ -29,7 +29,7 @@ interface ServerStore {
     Store store();
 
     /** Returns the current content for a snapshot. Not supported for a datastore on other hosts. */
-    FrozenContent content();
+    PointInTimeContent content();
 
     /** Transfers leadership before this server stops, if the servers elect the leader themselves. */
     default void handOverLeadership() {
@@ -49,5 +49,5 @@ interface ServerStore {
      *
      * @param password the server token's password
      */
-    ServerPart snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics);
+    ServerComponent snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics);
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.ConfigurationFiles;
-import io.kvorum.server.config.Machine;
+import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
@@ -42,7 +42,7 @@ class ClusterResetTest {
         all.addAll(List.of(flags));
         var config = ServerConfigReader.read(
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
-                new Machine("box", () -> "127.0.0.1", () -> "0123abcd"));
+                new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
         return ServerReset.run(config, InstantSource.system(), _ -> {});
     }
 }

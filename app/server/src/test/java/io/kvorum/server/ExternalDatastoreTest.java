@@ -3,13 +3,13 @@ package io.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.datastore.ChosenDatastore;
-import io.kvorum.datastore.MigrationMark;
+import io.kvorum.datastore.MigrationGuard;
+import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.model.OperatorError;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ConfigurationFiles;
-import io.kvorum.server.config.Machine;
+import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
@@ -42,7 +42,7 @@ class ExternalDatastoreTest {
     @TempDir
     private Path folder;
 
-    private final Parts parts = new Parts();
+    private final ShutdownStack parts = new ShutdownStack();
     private Store store;
 
     @BeforeEach
@@ -61,16 +61,16 @@ class ExternalDatastoreTest {
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
-                new Machine(server, () -> "127.0.0.1", () -> "0123abcd"));
+                new HostInfo(server, () -> "127.0.0.1", () -> "0123abcd"));
     }
 
-    private ServerFiles start(String server, ChosenDatastore.Opening opening, String... flags)
+    private ServerFiles start(String server, SelectedDatastore.Opening opening, String... flags)
             throws InterruptedException {
         return datastore(server, opening, flags).prepare();
     }
 
-    private ExternalDatastore datastore(String server, ChosenDatastore.Opening opening, String... flags) {
-        var chosen = new ChosenDatastore("the database", true, "dump it", null, opening);
+    private ExternalDatastore datastore(String server, SelectedDatastore.Opening opening, String... flags) {
+        var chosen = new SelectedDatastore("the database", true, "dump it", null, opening);
         return new ExternalDatastore(config(server, flags), chosen, parts, CLOCK);
     }
 
@@ -95,7 +95,7 @@ class ExternalDatastoreTest {
     void restartWithoutTheEndpointIsRejected() throws InterruptedException {
         ServerFiles ignored = start("first", _ -> store);
 
-        assertThatThrownBy(() -> ChosenDatastore.of(config("first").datastoreSettings()))
+        assertThatThrownBy(() -> SelectedDatastore.of(config("first").datastoreSettings()))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("(the database)");
     }
@@ -125,12 +125,12 @@ class ExternalDatastoreTest {
 
     @Test
     void migratedDatastoreIsRejectedExceptToRepeatTheMigration() {
-        var mark = new MigrationMark(store, config("first").datastoreSettings());
+        var mark = new MigrationGuard(store, config("first").datastoreSettings());
         mark.write(mark.awaitSoleUse(Duration.ofSeconds(20)));
 
         assertThat(mark.awaitSoleUse(Duration.ofSeconds(20))).isNotNull();
         assertThatThrownBy(() -> start("second", _ -> store)).hasMessageContaining("server first has migrated");
-        assertThatThrownBy(() -> new MigrationMark(store, config("second").datastoreSettings())
+        assertThatThrownBy(() -> new MigrationGuard(store, config("second").datastoreSettings())
                         .awaitSoleUse(Duration.ofSeconds(20)))
                 .hasMessageContaining("Join that server with --server");
     }
@@ -143,7 +143,7 @@ class ExternalDatastoreTest {
                 (_, method, arguments) ->
                         method.getName().equals("onLeadership") ? null : method.invoke(store, arguments));
 
-        assertThatThrownBy(() -> new MigrationMark(followed, config("second").datastoreSettings())
+        assertThatThrownBy(() -> new MigrationGuard(followed, config("second").datastoreSettings())
                         .awaitSoleUse(Duration.ofMillis(50)))
                 .hasMessageContaining("another server is using the datastore");
     }
@@ -174,7 +174,7 @@ class ExternalDatastoreTest {
     }
 
     private ExternalDatastore sqlite(String... flags) {
-        var sqlite = new ChosenDatastore("SQLite", false, "copy it", folder.resolve("db/db/state.db"), _ -> store);
+        var sqlite = new SelectedDatastore("SQLite", false, "copy it", folder.resolve("db/db/state.db"), _ -> store);
         return new ExternalDatastore(config("first", flags), sqlite, parts, CLOCK);
     }
 

@@ -6,9 +6,9 @@ import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
+import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.LeafProfile;
-import io.kvorum.pki.PinnedServerTrust;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -114,7 +114,8 @@ class NodeTunnelTest {
     private ServerTunnels agent(Identity identity) {
         var agent = new ServerTunnels(
                 Trust.clientContext(
-                        new PinnedServerTrust(certificates.serverAuthorities()), new ReloadableKeyManager(identity)),
+                        new ClusterCaTrustManager(certificates.serverAuthorities()),
+                        new ReloadableKeyManager(identity)),
                 (InetSocketAddress) kubelet.getLocalSocketAddress(),
                 new Random(2));
         agent.servers(List.of(
@@ -181,7 +182,7 @@ class NodeTunnelTest {
     void onlyNodesCanOpenATunnel() throws Exception {
         Identity admin = certificates.clientCa().issue(LeafProfile.client("admin", "system:masters"));
         try (Socket socket = Trust.clientContext(
-                        new PinnedServerTrust(certificates.serverAuthorities()), new ReloadableKeyManager(admin))
+                        new ClusterCaTrustManager(certificates.serverAuthorities()), new ReloadableKeyManager(admin))
                 .getSocketFactory()
                 .createSocket("127.0.0.1", listener.addresses().getFirst().getPort())) {
             socket.getOutputStream().write("""

@@ -14,7 +14,7 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ConfigurationFiles;
-import io.kvorum.server.config.Machine;
+import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
@@ -22,7 +22,7 @@ import io.kvorum.server.config.Settings;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
-import io.kvorum.supervisor.MemberPages;
+import io.kvorum.supervisor.MemberEndpoints;
 import io.kvorum.supervisor.StoreMembers;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
@@ -83,7 +83,7 @@ class ServerJoinTest {
                         () -> true,
                         host -> {},
                         null),
-                new MemberPages(new NoJoins()).routes(),
+                new MemberEndpoints(new NoJoins()).routes(),
                 exchange -> exchange.respond(404, "text/plain", new byte[0]),
                 CLOCK);
     }
@@ -198,6 +198,6 @@ class ServerJoinTest {
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
-                new Machine("box", () -> "127.0.0.1", () -> "0123abcd"));
+                new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 }

@@ -2,10 +2,10 @@ package io.kvorum.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.membership.EngineMembers;
+import io.kvorum.membership.EtcdMemberManager;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.server.config.ConfigurationFiles;
-import io.kvorum.server.config.Machine;
+import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
@@ -61,7 +61,7 @@ class StoreOriginTest {
 
     @Test
     void nodeNameIsParsedFromTheMemberName() {
-        assertThat(EngineMembers.nodeOf("edge-1-01020304")).isEqualTo("edge-1");
+        assertThat(EtcdMemberManager.nodeOf("edge-1-01020304")).isEqualTo("edge-1");
     }
 
     private static StoreOrigin origin(ServerConfig config) {
@@ -78,6 +78,6 @@ class StoreOriginTest {
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
-                new Machine("box", () -> "127.0.0.1", () -> "0123abcd"));
+                new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 }

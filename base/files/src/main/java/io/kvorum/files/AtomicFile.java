@@ -27,7 +27,7 @@ public final class AtomicFile {
      */
     public static void write(Path file, String text, String mode) {
         try {
-            Folders.createPrivate(folderOf(file));
+            Directories.createPrivate(folderOf(file));
             Path fresh = file.resolveSibling(file.getFileName() + ".new");
             Files.deleteIfExists(fresh);
             var permissions = PosixFilePermissions.fromString(mode);
@@ -47,9 +47,9 @@ public final class AtomicFile {
 
     /** Renames a finished file, replacing any existing one. Both must be in the same directory. */
     public static void publish(Path finished, Path file) throws IOException {
-        Folders.sync(finished);
+        Directories.sync(finished);
         Files.move(finished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Folders.sync(folderOf(file));
+        Directories.sync(folderOf(file));
     }
 
     private static Path folderOf(Path file) throws IOException {

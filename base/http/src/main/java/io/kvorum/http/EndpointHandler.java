@@ -23,12 +23,12 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
 
     private final Endpoint endpoint;
     private final HttpConfig config;
-    private final RunningRequests running;
+    private final InFlightRequests running;
     private final Semaphore largeBuffers = new Semaphore(LARGE_BUFFERS);
     private final ThreadFactory threads =
             Thread.ofVirtual().name("http-request").factory();
 
-    EndpointHandler(Endpoint endpoint, HttpConfig config, RunningRequests running) {
+    EndpointHandler(Endpoint endpoint, HttpConfig config, InFlightRequests running) {
         this.endpoint = endpoint;
         this.config = config;
         this.running = running;

@@ -11,10 +11,10 @@ import java.util.List;
 public final class HttpsServer implements AutoCloseable {
     private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(10);
 
-    private final JettyDoor door;
+    private final JettyListener door;
 
     public HttpsServer(HttpConfig config, Tls tls, Endpoint endpoint) {
-        this.door = new JettyDoor(config, tls, endpoint);
+        this.door = new JettyListener(config, tls, endpoint);
     }
 
     /** @throws BindFailed if any address cannot be bound; none stays bound then */

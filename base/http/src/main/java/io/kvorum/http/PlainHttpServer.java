@@ -8,10 +8,10 @@ import java.util.List;
 public final class PlainHttpServer implements AutoCloseable {
     private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(2);
 
-    private final JettyDoor door;
+    private final JettyListener door;
 
     public PlainHttpServer(HttpConfig config, Endpoint endpoint) {
-        this.door = new JettyDoor(config, null, endpoint);
+        this.door = new JettyListener(config, null, endpoint);
     }
 
     /** @throws BindFailed if any address cannot be bound; none stays bound then */

@@ -42,12 +42,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class HttpsServerTest {
-    private TestAuthority authority;
+    private TestCa authority;
     private @Nullable HttpsServer server;
 
     @BeforeEach
     void makeAuthority() throws Exception {
-        authority = new TestAuthority("door-ca");
+        authority = new TestCa("door-ca");
     }
 
     @AfterEach
@@ -118,7 +118,7 @@ class HttpsServerTest {
     @Test
     void certificateOfAnotherCaFailsTheHandshake() throws Exception {
         start(HttpsServerTest::sayWhoIsThere);
-        var stranger = new TestAuthority("other-ca").issue("CN=mallory").keyManager();
+        var stranger = new TestCa("other-ca").issue("CN=mallory").keyManager();
         HttpClient client = client(authority.clientContext(stranger), HttpClient.Version.HTTP_1_1);
         assertThatThrownBy(() -> text(client, "/")).isInstanceOf(IOException.class);
     }

@@ -23,7 +23,7 @@ public final class Trust {
      * cluster's own CA must have issued them before they were presented.
      */
     public static X509ExtendedTrustManager in(List<X509Certificate> authorities, InstantSource clock) {
-        return new PatientTrust(authorities, clock);
+        return new ClockSkewTrustManager(authorities, clock);
     }
 
     /** Returns a client TLS context that trusts these CAs and presents the identity, if any. */

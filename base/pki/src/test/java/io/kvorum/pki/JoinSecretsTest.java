@@ -74,7 +74,7 @@ class JoinSecretsTest {
     void joiningNodeTrustsItsClustersApiServersUnderAnyName() throws CertificateException {
         var ours = CertificateAuthority.openOrCreate(folder.resolve("a"), "ca", "a", InstantSource.system());
         var theirs = CertificateAuthority.openOrCreate(folder.resolve("b"), "ca", "b", InstantSource.system());
-        var trust = new PinnedServerTrust(ours.chain());
+        var trust = new ClusterCaTrustManager(ours.chain());
         LeafProfile api = LeafProfile.server("api", List.of("kubernetes.default", "10.0.0.1"));
 
         trust.checkServerTrusted(chain(ours.issue(api)), "ECDHE_ECDSA");

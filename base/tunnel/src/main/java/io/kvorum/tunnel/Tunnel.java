@@ -45,10 +45,10 @@ public final class Tunnel implements AutoCloseable {
         Socket dial(String protocol, String address) throws IOException;
     }
 
-    private final Wire wire;
+    private final TunnelTransport wire;
     private final Dialler dialler;
     private final RandomGenerator random;
-    private final Map<Long, Carried> connections = new ConcurrentHashMap<>();
+    private final Map<Long, TunnelConnection> connections = new ConcurrentHashMap<>();
     private final BlockingQueue<Frame> data = new ArrayBlockingQueue<>(QUEUED);
     private final BlockingQueue<Frame> asides = new ArrayBlockingQueue<>(ASIDES);
     /** The number of frames in both queues. */
@@ -60,7 +60,7 @@ public final class Tunnel implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** @param random for masks, used by one thread */
-    public Tunnel(Wire wire, Dialler dialler, RandomGenerator random) {
+    public Tunnel(TunnelTransport wire, Dialler dialler, RandomGenerator random) {
         this.wire = wire;
         this.dialler = dialler;
         this.random = random;
@@ -117,7 +117,7 @@ public final class Tunnel implements AutoCloseable {
     }
 
     private void receive(Message message) throws IOException {
-        Carried connection = connections.get(message.connection());
+        TunnelConnection connection = connections.get(message.connection());
         switch (message.kind()) {
             case Message.CONNECT -> dial(message);
             case Message.CONNECTIONS -> {
@@ -160,8 +160,8 @@ public final class Tunnel implements AutoCloseable {
         add(message.connection(), () -> dialler.dial(words[0], words[1]));
     }
 
-    private void add(long id, Carried.Opening opening) {
-        var connection = new Carried(this, id, opening);
+    private void add(long id, TunnelConnection.Opening opening) {
+        var connection = new TunnelConnection(this, id, opening);
         connections.put(id, connection);
         connection.start();
         if (isClosed) {
@@ -262,6 +262,6 @@ public final class Tunnel implements AutoCloseable {
         } catch (IOException alreadyGone) {
             // a failure to close loses no data
         }
-        connections.values().forEach(Carried::close);
+        connections.values().forEach(TunnelConnection::close);
     }
 }

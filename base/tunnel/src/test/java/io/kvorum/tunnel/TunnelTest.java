@@ -66,8 +66,8 @@ class TunnelTest {
         return part;
     }
 
-    private static Wire wire(Socket socket, boolean isOpener) throws IOException {
-        return new Wire(socket.getInputStream(), socket.getOutputStream(), isOpener, socket);
+    private static TunnelTransport wire(Socket socket, boolean isOpener) throws IOException {
+        return new TunnelTransport(socket.getInputStream(), socket.getOutputStream(), isOpener, socket);
     }
 
     private Socket dial(String protocol, String address) throws IOException {

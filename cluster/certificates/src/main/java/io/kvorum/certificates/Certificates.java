@@ -1,14 +1,14 @@
 package io.kvorum.certificates;
 
 import io.kvorum.certificates.CertificateRenewal.Listener;
-import io.kvorum.model.Parts;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.BootstrapFiles;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.Route.Access;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  * Manages the certificates and the token of a running server: renews certificates, rotates the CAs and the token, and saves the
  * bootstrap data in the store.
  */
-public final class Certificates implements ServerPart {
+public final class Certificates implements ServerComponent {
     private final Settings settings;
     private final Store store;
     private final TokenRotation token;
-    private final AuthorityRotation authorities;
+    private final CaRotation authorities;
     private final ServingCertificate serving;
-    private final SharedServingNames names;
+    private final SharedServingSans names;
     private final CertificateRenewal renewal;
-    private final Parts parts = new Parts();
+    private final ShutdownStack parts = new ShutdownStack();
 
     /**
      * @param dataFolder the data directory, such as {@code /var/lib/rancher/k3s}
@@ -64,9 +64,9 @@ public final class Certificates implements ServerPart {
         this.settings = settings;
         this.store = environment.store();
         this.token = token;
-        this.authorities = new AuthorityRotation(settings.serverFolder(), store, token::password, clock);
+        this.authorities = new CaRotation(settings.serverFolder(), store, token::password, clock);
         this.serving = new ServingCertificate(environment.certificates(), names, settings.isStrictAboutNames());
-        this.names = parts.started("API server SANs", new SharedServingNames(store, serving));
+        this.names = parts.started("API server SANs", new SharedServingSans(store, serving));
         this.renewal = new CertificateRenewal(
                 environment.certificates(), settings.dataFolder(), clock, environment.metrics(), listener);
     }
@@ -90,7 +90,7 @@ public final class Certificates implements ServerPart {
     public List<Route> routes() {
         return List.of(
                 Route.of("/v1-k3s/token", List.of(), Access.SERVERS, token),
-                Route.of(AuthorityRotation.PATH, List.of("PUT"), Access.SERVERS, authorities));
+                Route.of(CaRotation.PATH, List.of("PUT"), Access.SERVERS, authorities));
     }
 
     @Override

@@ -103,14 +103,14 @@ public final class SharedBootstrapData {
             boolean isNew = !Files.exists(serverFolder.resolve("tls/server-ca.crt"));
             if (isNew) {
                 new BootstrapFiles(serverFolder).write(document);
-            } else if (!StagedAuthorities.isPresent(serverFolder, document)) {
+            } else if (!StagedCaRotation.isPresent(serverFolder, document)) {
                 LOG.atWarn()
                         .log(
                                 "using the CA certificates from the datastore; this server's previous ones are kept as a backup");
-                ServerAuthorities.replace(serverFolder, agentFolder, document, now, () -> {});
+                ServerCaStore.replace(serverFolder, agentFolder, document, now, () -> {});
                 new EncryptionFiles(serverFolder).keepOnlyIfIn(document);
             }
-            StagedAuthorities.keep(serverFolder, document); // records that this disk has these CAs
+            StagedCaRotation.keep(serverFolder, document); // records that this disk has these CAs
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the bootstrap data to " + serverFolder, e);
         }

@@ -7,13 +7,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Clients;
 import io.kvorum.client.TlsMaterial;
-import io.kvorum.http.CommandConnection;
+import io.kvorum.http.CliConnection;
 import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRefused;
+import io.kvorum.membership.SupervisorRejected;
 import io.kvorum.model.OperatorError;
+import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
-import io.kvorum.pki.PinnedServerTrust;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
@@ -84,7 +84,7 @@ public final class TokenClient implements AutoCloseable {
                 Pem.privateKey(folder.resolve("client-admin.key")),
                 Pem.certificates(folder.resolve("client-admin.crt")));
         this.authority = read(folder.resolve("server-ca.crt"));
-        this.trust = new PinnedServerTrust(Pem.certificatesIn(authority));
+        this.trust = new ClusterCaTrustManager(Pem.certificatesIn(authority));
         this.user = new ReloadableKeyManager(admin);
     }
 
@@ -213,11 +213,11 @@ public final class TokenClient implements AutoCloseable {
     /** Sends a GET request to the API. */
     private JsonNode read(String path) {
         try {
-            HttpURLConnection connection = CommandConnection.to(
+            HttpURLConnection connection = CliConnection.to(
                     server.resolve(path), Trust.clientContext(trust, user), ANSWER_LIMIT, ANSWER_LIMIT);
             connection.setRequestProperty("Accept", "application/json");
             int status = connection.getResponseCode();
-            try (InputStream body = CommandConnection.answer(connection)) {
+            try (InputStream body = CliConnection.answer(connection)) {
                 JsonNode answer = JsonMapper.shared().readTree(body);
                 if (status != HttpURLConnection.HTTP_OK) {
                     throw new IOException(answer.path("message").asString("status " + status));
@@ -259,7 +259,7 @@ public final class TokenClient implements AutoCloseable {
             byte[] answer =
                     supervisor.post("/v1-k3s/token", Map.of("Content-Type", "application/json"), body, ROTATION_LIMIT);
             return JsonMapper.shared().readTree(answer).path("message").asString(ROTATED);
-        } catch (IOException | JacksonException | SupervisorRefused e) {
+        } catch (IOException | JacksonException | SupervisorRejected e) {
             throw new OperatorError("failed to rotate the token: " + e.getMessage(), e);
         }
     }

@@ -4,7 +4,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRefused;
+import io.kvorum.membership.SupervisorRejected;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -146,7 +146,7 @@ public final class TokenRotation implements Endpoint {
         for (String server : otherServers.get()) {
             try (SupervisorClient other = SupervisorClient.connect(URI.create(server), old)) {
                 other.post("/v1-k3s/token", Map.of("Content-Type", "application/json"), body, LIMIT);
-            } catch (IOException | SupervisorRefused e) {
+            } catch (IOException | SupervisorRejected e) {
                 LOG.atWarn().addKeyValue("server", server).setCause(e).log("failed to send the new token to a server");
                 untold.add(server);
             }

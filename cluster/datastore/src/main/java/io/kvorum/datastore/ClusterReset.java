@@ -16,8 +16,8 @@ import io.kvorum.snapshot.catalogue.PlainSnapshot;
 import io.kvorum.snapshot.restore.SnapshotRestore;
 import io.kvorum.snapshots.BucketDownload;
 import io.kvorum.snapshots.LocalSnapshots;
-import io.kvorum.snapshots.SealedAuthorities;
 import io.kvorum.snapshots.ServerPassword;
+import io.kvorum.snapshots.SnapshotBootstrapData;
 import io.kvorum.snapshots.SnapshotSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,14 +50,14 @@ public final class ClusterReset {
     private final Request request;
     private final InstantSource clock;
     private final Consumer<String> notes;
-    private final StoreFolders folders;
+    private final RestoreDirectories folders;
 
     private ClusterReset(DatastoreSettings config, Request request, InstantSource clock, Consumer<String> notes) {
         this.config = config;
         this.request = request;
         this.clock = clock;
         this.notes = notes;
-        this.folders = new StoreFolders(config.serverFolder(), config.agentFolder());
+        this.folders = new RestoreDirectories(config.serverFolder(), config.agentFolder());
     }
 
     /**
@@ -93,10 +93,10 @@ public final class ClusterReset {
         var storageVersion = new StorageVersion(config.serverFolder());
         if (wanted == null) {
             storageVersion.rejectNewer();
-            if (ChosenDatastore.presentFile(config).isPresent()) {
+            if (SelectedDatastore.presentFile(config).isPresent()) {
                 notes.accept("migrating the cluster from SQLite to embedded etcd with this server as the only member");
-                new ChangeOver(config.serverFolder()).order();
-                new DatastoreMove(config, clock, folders).run();
+                new MigrationRequest(config.serverFolder()).order();
+                new DatastoreMigration(config, clock, folders).run();
             } else {
                 refuseWithoutMembers();
                 request.resetMembership().run();
@@ -110,11 +110,13 @@ public final class ClusterReset {
 
     private void refuseWithoutMembers() {
         // An empty data directory selects SQLite, but has nothing to reset yet.
-        ChosenDatastore.of(config).filter(datastore -> datastore.file() == null).ifPresent(datastore -> {
-            throw new OperatorError(
-                    "this server stores its data in %s, which has no membership to reset; start it without --cluster-reset"
-                            .formatted(datastore.name()));
-        });
+        SelectedDatastore.of(config)
+                .filter(datastore -> datastore.file() == null)
+                .ifPresent(datastore -> {
+                    throw new OperatorError(
+                            "this server stores its data in %s, which has no membership to reset; start it without --cluster-reset"
+                                    .formatted(datastore.name()));
+                });
     }
 
     /** If S3 is configured, a name refers to a snapshot there, unless it is the path of a local file. */
@@ -142,10 +144,12 @@ public final class ClusterReset {
             Optional<String> authorities = authorities(seen, password);
             Path restoring = folders.begin();
             authorities.ifPresent(
-                    text -> AtomicFile.write(restoring.resolve(StoreFolders.AUTHORITIES), text, "rw-------"));
-            password.ifPresent(text -> AtomicFile.write(restoring.resolve(StoreFolders.TOKEN), text, "rw-------"));
+                    text -> AtomicFile.write(restoring.resolve(RestoreDirectories.AUTHORITIES), text, "rw-------"));
+            password.ifPresent(
+                    text -> AtomicFile.write(restoring.resolve(RestoreDirectories.TOKEN), text, "rw-------"));
             write(plain.file(), restoring);
-            ChosenDatastore.presentFile(config).ifPresent(replaced -> DatastoreMove.replace(replaced, restoring));
+            SelectedDatastore.presentFile(config)
+                    .ifPresent(replaced -> DatastoreMigration.replace(replaced, restoring));
         }
         folders.complete();
         folders.finish(clock.instant());
@@ -177,9 +181,9 @@ public final class ClusterReset {
      */
     private Optional<String> authorities(Inspection seen, Optional<String> password) {
         Path present = config.serverFolder().resolve("tls/server-ca.key");
-        return switch (SealedAuthorities.open(seen, password)) {
-            case SealedAuthorities.Opened opened -> Optional.of(opened.document());
-            case SealedAuthorities.Absent _ -> {
+        return switch (SnapshotBootstrapData.open(seen, password)) {
+            case SnapshotBootstrapData.Opened opened -> Optional.of(opened.document());
+            case SnapshotBootstrapData.Absent _ -> {
                 if (!Files.exists(present)) {
                     throw new OperatorError(
                             "neither the snapshot nor this host has the cluster's CA certificates and keys; restore the "
@@ -187,10 +191,10 @@ public final class ClusterReset {
                 }
                 yield Optional.empty();
             }
-            case SealedAuthorities.Closed _ ->
+            case SnapshotBootstrapData.Closed _ ->
                 throw new OperatorError(
                         "the CAs in the snapshot are encrypted with the cluster token; pass it with --token or K3S_TOKEN");
-            case SealedAuthorities.Unfit unfit ->
+            case SnapshotBootstrapData.Unfit unfit ->
                 throw new OperatorError(
                         ("the token does not match this snapshot, which was taken with a different token (%s, not %s); "
                                         + "pass the original token with --token%s")
@@ -202,7 +206,7 @@ public final class ClusterReset {
     }
 
     /** Suggests the token's numeric form if the snapshot was taken while the token was parsed as a number. */
-    private static String numberAmong(SealedAuthorities.Unfit unfit, Optional<String> password) {
+    private static String numberAmong(SnapshotBootstrapData.Unfit unfit, Optional<String> password) {
         return password.flatMap(NumericTokenCorrection::numberIn)
                 .filter(number -> unfit.present().stream().anyMatch(BootstrapCipher.storageKey(number)::endsWith))
                 .map("="::concat)

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.supervisor.ClusterApi;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Applies the files in a server's {@code manifests} directory to the cluster. */
-public final class Addons implements ServerPart {
+public final class Addons implements ServerComponent {
     private static final Duration LOOK = Duration.ofSeconds(15);
     /** A copy over a slow network may pause for this long. Applying half a file would prune the objects of the other half. */
     private static final Duration SETTLED = Duration.ofSeconds(5);
@@ -35,12 +35,12 @@ public final class Addons implements ServerPart {
             EventRecorder events,
             InstantSource clock) {
         var cluster = new Api(api);
-        var files = new ManifestFolder(folder, disabled, SETTLED);
+        var files = new ManifestDirectory(folder, disabled, SETTLED);
         this.manifests = new Manifests(
                 files,
-                new Definitions(cluster, definitions),
+                new K3sCrdInstaller(cluster, definitions),
                 new AddonObjects(cluster),
-                new FileApplication(cluster, new FolderObjects(files, cluster, clock), new AddonEvents(events)),
+                new ManifestApplier(cluster, new DirectoryObjects(files, cluster, clock), new AddonEvents(events)),
                 LOOK,
                 clock);
     }
@@ -84,7 +84,7 @@ public final class Addons implements ServerPart {
     }
 
     /** Events about the Addon objects, which kubectl finds by their uid. */
-    private record AddonEvents(EventRecorder events) implements FileApplication.Listener {
+    private record AddonEvents(EventRecorder events) implements ManifestApplier.Listener {
         @Override
         public void applied(Addon addon, String message) {
             events.record(reference(addon), EventRecorder.NORMAL, "AppliedManifest", message);

@@ -24,10 +24,10 @@ final class Manifests implements AutoCloseable {
     /** The first retry delay is the polling interval divided by this. */
     private static final int FIRST_RETRY = 60;
 
-    private final ManifestFolder folder;
-    private final Definitions definitions;
+    private final ManifestDirectory folder;
+    private final K3sCrdInstaller definitions;
     private final AddonObjects addons;
-    private final FileApplication application;
+    private final ManifestApplier application;
     private final Duration look;
     private final InstantSource clock;
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -40,10 +40,10 @@ final class Manifests implements AutoCloseable {
 
     /** @param look the polling interval */
     Manifests(
-            ManifestFolder folder,
-            Definitions definitions,
+            ManifestDirectory folder,
+            K3sCrdInstaller definitions,
             AddonObjects addons,
-            FileApplication application,
+            ManifestApplier application,
             Duration look,
             InstantSource clock) {
         this.folder = folder;

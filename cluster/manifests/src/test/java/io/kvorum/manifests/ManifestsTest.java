@@ -51,7 +51,7 @@ class ManifestsTest {
     }
 
     private void start(Path folder, String... leftOut) {
-        var listener = new FileApplication.Listener() {
+        var listener = new ManifestApplier.Listener() {
             @Override
             public void applied(Addon addon, String message) {
                 told.add("applied " + addon.name());
@@ -62,12 +62,12 @@ class ManifestsTest {
                 told.add("failed " + addon.name() + ": " + message);
             }
         };
-        var files = new ManifestFolder(folder, Set.of(leftOut), Duration.ZERO);
+        var files = new ManifestDirectory(folder, Set.of(leftOut), Duration.ZERO);
         var server = new Manifests(
                 files,
-                new Definitions(cluster, List.of()),
+                new K3sCrdInstaller(cluster, List.of()),
                 new AddonObjects(cluster),
-                new FileApplication(cluster, new FolderObjects(files, cluster, InstantSource.system()), listener),
+                new ManifestApplier(cluster, new DirectoryObjects(files, cluster, InstantSource.system()), listener),
                 Duration.ofMillis(20),
                 InstantSource.system());
         servers.add(server);

@@ -1,6 +1,6 @@
 package io.kvorum.membership;
 
-import io.kvorum.engine.Allowance;
+import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
@@ -59,7 +59,7 @@ final class ApiServerLeases implements ApiServerAddresses {
                 store.leases().keepAlive(lease);
             } catch (StoreException.LeaseNotFound none) {
                 isAnnounced = false;
-                store.leases().grant(lease, TTL_SECONDS, Allowance.ANYONE);
+                store.leases().grant(lease, TTL_SECONDS, AuthCheck.ANYONE);
             }
             if (!isAnnounced) {
                 var put =
@@ -100,7 +100,7 @@ final class ApiServerLeases implements ApiServerAddresses {
     public void close() {
         closing.countDown();
         try {
-            store.leases().revoke(lease, Allowance.ANYONE);
+            store.leases().revoke(lease, AuthCheck.ANYONE);
         } catch (StoreException e) {
             LOG.atDebug()
                     .addKeyValue("reason", e.getMessage())

@@ -3,14 +3,14 @@ package io.kvorum.membership;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Informers;
 import io.kvorum.engine.ClusterMember;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** The servers of a cluster, and how they join and leave. The implementation depends on the datastore. */
-public interface ClusterMembership extends ServerPart {
+public interface ClusterMembership extends ServerComponent {
     /** All servers, including this one. They must agree on the secrets encryption keys. */
     List<ClusterMember> servers();
 

@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Informers;
 import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.model.Parts;
-import io.kvorum.supervisor.MemberPages;
+import io.kvorum.model.ShutdownStack;
+import io.kvorum.supervisor.MemberEndpoints;
 import io.kvorum.supervisor.Route;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -19,7 +19,7 @@ public final class EtcdMembership implements ClusterMembership {
     private final Path serverFolder;
     private final EmbeddedStore store;
     private final MemberIdentity self;
-    private final Parts parts = new Parts();
+    private final ShutdownStack parts = new ShutdownStack();
 
     /** @param serverFolder {@code <data-dir>/server} */
     public EtcdMembership(Path serverFolder, EmbeddedStore store, MemberIdentity self) {
@@ -35,7 +35,7 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public List<Route> routes() {
-        return new MemberPages(new EngineMembers(store.members(), self.clusterId())).routes();
+        return new MemberEndpoints(new EtcdMemberManager(store.members(), self.clusterId())).routes();
     }
 
     @Override
@@ -71,8 +71,8 @@ public final class EtcdMembership implements ClusterMembership {
     @Override
     public AutoCloseable lead(
             KubernetesClient client, Informers informers, Consumer<String> warning, InstantSource clock) {
-        var tasks = new Parts();
-        tasks.started("removal of members", new MemberRemoval(client, informers, new EtcdMemberDeparture(store)));
+        var tasks = new ShutdownStack();
+        tasks.started("removal of members", new MemberRemoval(client, informers, new EtcdMemberRemover(store)));
         tasks.started("unreachable members", UnreachableMembers.watch(store, informers, warning, clock));
         return tasks;
     }

@@ -4,7 +4,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
-import io.kvorum.supervisor.AgentTokenMark;
+import io.kvorum.supervisor.AgentTokenDigest;
 import io.kvorum.supervisor.BootstrapFiles;
 import io.kvorum.supervisor.ClusterSettings;
 import java.io.IOException;
@@ -97,13 +97,13 @@ public final class ServerJoin {
         for (Map.Entry<URI, ServerToken> each : tokens.entrySet()) {
             try {
                 return contact(settings, each.getKey(), each.getValue());
-            } catch (IOException | SupervisorRefused e) {
+            } catch (IOException | SupervisorRejected e) {
                 failures.add(e);
             }
         }
         // a server that is down may accept the request later
-        if (failures.stream().allMatch(SupervisorRefused.class::isInstance)) {
-            throw (SupervisorRefused) failures.getFirst();
+        if (failures.stream().allMatch(SupervisorRejected.class::isInstance)) {
+            throw (SupervisorRejected) failures.getFirst();
         }
         throw new IOException(
                 String.join("; ", failures.stream().map(ServerJoin::text).toList()));
@@ -171,7 +171,7 @@ public final class ServerJoin {
     }
 
     private static boolean isOtherAgentToken(JoinSettings settings, ServerToken token, JsonNode told) {
-        String mark = told.path(AgentTokenMark.MEMBER).asString("");
+        String mark = told.path(AgentTokenDigest.MEMBER).asString("");
         String ours = settings.agentToken();
         if (mark.isEmpty() || token.isBootstrap()) {
             return false;
@@ -179,7 +179,7 @@ public final class ServerJoin {
         try {
             String password =
                     ours == null ? token.password() : ServerToken.parse(ours).password();
-            return !AgentTokenMark.of(token.password(), password).equals(mark);
+            return !AgentTokenDigest.of(token.password(), password).equals(mark);
         } catch (PkiException e) {
             throw new OperatorError("invalid --agent-token: " + e.getMessage(), e);
         }
@@ -217,7 +217,7 @@ public final class ServerJoin {
             for (JsonNode address : json(client.get("/v1-k3s/apiservers", Map.of()))) {
                 others.add(URI.create("https://" + address.asString()));
             }
-        } catch (IOException | SupervisorRefused e) {
+        } catch (IOException | SupervisorRejected e) {
             LOG.atDebug().setCause(e).log("the other servers are not known yet");
         }
         return others;
@@ -231,7 +231,7 @@ public final class ServerJoin {
                 return true;
             } catch (IOException e) {
                 last = e;
-            } catch (SupervisorRefused e) {
+            } catch (SupervisorRejected e) {
                 if (!e.isPassing()) {
                     throw e;
                 }
@@ -245,13 +245,13 @@ public final class ServerJoin {
         return JsonMapper.shared().readTree(body);
     }
 
-    private static <T> T retrying(Duration limit, String what, RepeatedRequest.Request<T> request)
+    private static <T> T retrying(Duration limit, String what, RetryingRequest.Request<T> request)
             throws InterruptedException {
         try {
-            return RepeatedRequest.within(limit).send(what, request);
-        } catch (SupervisorRefused e) {
+            return RetryingRequest.within(limit).send(what, request);
+        } catch (SupervisorRejected e) {
             throw new OperatorError("cannot " + what + ": " + e.getMessage(), e);
-        } catch (RepeatedRequest.Unanswered e) {
+        } catch (RetryingRequest.Unanswered e) {
             throw new OperatorError(
                     "could not %s within %d s: %s".formatted(what, limit.toSeconds(), e.getMessage()), e);
         }

@@ -60,23 +60,23 @@ public final class SupervisorClient implements AutoCloseable {
      * A client that sends the token, but only to servers that match its CA hash.
      *
      * @throws IOException if no server responds; can be retried
-     * @throws SupervisorRefused if the server belongs to another cluster
+     * @throws SupervisorRejected if the server belongs to another cluster
      */
     public static SupervisorClient connect(URI server, ServerToken token) throws IOException {
         return TrustedCluster.find(server, token).client();
     }
 
-    /** @throws SupervisorRefused for any unsuccessful response */
+    /** @throws SupervisorRejected for any unsuccessful response */
     public byte[] get(String path, Map<String, String> headers) throws IOException {
         return ask("GET", path, headers, BodyPublishers.noBody(), ANSWER_LIMIT);
     }
 
-    /** @throws SupervisorRefused for any unsuccessful response */
+    /** @throws SupervisorRejected for any unsuccessful response */
     public byte[] post(String path, Map<String, String> headers, byte[] body, Duration limit) throws IOException {
         return ask("POST", path, headers, BodyPublishers.ofByteArray(body), limit);
     }
 
-    /** @throws SupervisorRefused for any unsuccessful response */
+    /** @throws SupervisorRejected for any unsuccessful response */
     public byte[] put(String path, byte[] json, Duration limit) throws IOException {
         return ask("PUT", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofByteArray(json), limit);
     }
@@ -121,7 +121,7 @@ public final class SupervisorClient implements AutoCloseable {
         try (InputStream in = response.body()) {
             byte[] body = in.readNBytes(MOST_BYTES);
             if (response.statusCode() / 100 != 2) {
-                throw new SupervisorRefused(
+                throw new SupervisorRejected(
                         response.statusCode(), "%s (%d): %s".formatted(asked, response.statusCode(), message(body)));
             }
             return body;

@@ -1,8 +1,8 @@
 package io.kvorum.membership;
 
-import io.kvorum.pki.AnyServerTrust;
+import io.kvorum.pki.ClusterCaTrustManager;
+import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Pem;
-import io.kvorum.pki.PinnedServerTrust;
 import io.kvorum.pki.ServerToken;
 import java.io.IOException;
 import java.net.URI;
@@ -21,16 +21,16 @@ record TrustedCluster(URI server, ServerToken token, String authorityPem) {
      * Fetches the cluster's CA and verifies it against the token.
      *
      * @throws IOException if no server responds; can be retried
-     * @throws SupervisorRefused if it is another cluster's CA
+     * @throws SupervisorRejected if it is another cluster's CA
      */
     static TrustedCluster find(URI server, ServerToken token) throws IOException {
         String authorityPem;
-        try (var anybody = new SupervisorClient(List.of(server), Map.of(), new AnyServerTrust(), null)) {
+        try (var anybody = new SupervisorClient(List.of(server), Map.of(), new InsecureTrustManager(), null)) {
             authorityPem = anybody.text("/cacerts", Map.of());
         }
         String hash = ServerToken.hash(authorityPem);
         if (token.caHash() != null && !token.caHash().equalsIgnoreCase(hash)) {
-            throw new SupervisorRefused(
+            throw new SupervisorRejected(
                     403,
                     "the token is not for the cluster at %s: the token's CA hash is %s, but the server's is %s. "
                                     .formatted(server, token.caHash(), hash)
@@ -48,7 +48,7 @@ record TrustedCluster(URI server, ServerToken token, String authorityPem) {
         return new SupervisorClient(
                 List.of(server),
                 Map.of("Authorization", token.authorization()),
-                new PinnedServerTrust(Pem.certificatesIn(authorityPem)),
+                new ClusterCaTrustManager(Pem.certificatesIn(authorityPem)),
                 null);
     }
 }

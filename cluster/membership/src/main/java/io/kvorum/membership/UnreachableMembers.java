@@ -70,10 +70,10 @@ public final class UnreachableMembers implements AutoCloseable {
         var sight = new Sight(
                 () -> store.members().all(),
                 () -> store.members().all().stream()
-                        .map(member -> EngineMembers.nodeOf(member.name()))
+                        .map(member -> EtcdMemberManager.nodeOf(member.name()))
                         .filter(name -> nodes.find(ObjectKey.ofCluster(name)).isPresent())
                         .collect(Collectors.toSet()),
-                EngineMembers::answers,
+                EtcdMemberManager::answers,
                 warning);
         return new UnreachableMembers(sight, clock).start();
     }
@@ -102,7 +102,7 @@ public final class UnreachableMembers implements AutoCloseable {
                     .keySet()
                     .retainAll(members.stream().map(ClusterMember::id).toList());
             for (ClusterMember member : members) {
-                boolean isSeen = nodes.contains(EngineMembers.nodeOf(member.name()))
+                boolean isSeen = nodes.contains(EtcdMemberManager.nodeOf(member.name()))
                         || sight.answers().test(member);
                 if (isSeen) {
                     suspicions.remove(member.id());

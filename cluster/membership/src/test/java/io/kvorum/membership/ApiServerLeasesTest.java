@@ -2,7 +2,7 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.Allowance;
+import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.EngineConfig;
 import io.kvorum.model.Bytes;
@@ -34,7 +34,7 @@ class ApiServerLeasesTest {
     void aMigratedRecordWithoutALeaseIsNotARunningServer() {
         LeaseId lease = new LeaseId(7);
         try (var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
-            assertThat(store.leases().grant(lease, 600, Allowance.ANYONE)).isPositive();
+            assertThat(store.leases().grant(lease, 600, AuthCheck.ANYONE)).isPositive();
             announce(store, "10.0.0.2", lease);
             announce(store, "10.0.0.3", LeaseId.NONE);
 

@@ -2,7 +2,7 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.pki.AnyServerTrust;
+import io.kvorum.pki.InsecureTrustManager;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,7 +23,7 @@ class SupervisorClientTest {
     void start() throws IOException {
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         client = new SupervisorClient(
-                List.of(URI.create("https://" + authority())), Map.of(), new AnyServerTrust(), null);
+                List.of(URI.create("https://" + authority())), Map.of(), new InsecureTrustManager(), null);
     }
 
     @AfterEach

@@ -26,10 +26,10 @@ final class EncryptionEndpoint {
     private static final int MOST_BYTES = 1 << 16;
 
     private final SecretsAtRest secrets;
-    private final ServerReports servers;
+    private final ServerKeyReports servers;
     private final KeyRotation changes;
 
-    EncryptionEndpoint(SecretsAtRest secrets, ServerReports servers, KeyRotation changes) {
+    EncryptionEndpoint(SecretsAtRest secrets, ServerKeyReports servers, KeyRotation changes) {
         this.secrets = secrets;
         this.servers = servers;
         this.changes = changes;
@@ -84,7 +84,7 @@ final class EncryptionEndpoint {
             answer(exchange, 200, "done");
         } catch (JacksonException e) {
             answer(exchange, 400, "the body is not JSON");
-        } catch (KeyChangeRefused e) {
+        } catch (KeyChangeRejected e) {
             LOG.atWarn()
                     .addKeyValue("asked", asked)
                     .addKeyValue("by", exchange.remoteAddress())
@@ -107,7 +107,7 @@ final class EncryptionEndpoint {
         boolean isForced = request.path("force").asBoolean(false);
         if (!request.hasNonNull("stage")) {
             if (!request.hasNonNull("enable")) {
-                throw new KeyChangeRefused("the request must set stage or enable");
+                throw new KeyChangeRejected("the request must set stage or enable");
             }
             if (request.path("enable").asBoolean(false)) {
                 changes.enable();
@@ -123,7 +123,7 @@ final class EncryptionEndpoint {
             case "rotate_keys" -> changes.rotateKeys();
             case "reencrypt_active" ->
                 changes.reencrypt(isForced, request.path("skip").asBoolean(false));
-            default -> throw new KeyChangeRefused("unknown stage %s requested".formatted(stage));
+            default -> throw new KeyChangeRejected("unknown stage %s requested".formatted(stage));
         }
     }
 

@@ -35,7 +35,7 @@ final class KeyRotation implements AutoCloseable {
 
     private final Store store;
     private final SecretsAtRest secrets;
-    private final ServerReports servers;
+    private final ServerKeyReports servers;
     private final Optional<EncryptionConfiguration.Provider> wanted;
     private final Duration patience;
     private final InstantSource clock;
@@ -50,7 +50,7 @@ final class KeyRotation implements AutoCloseable {
     KeyRotation(
             Store store,
             SecretsAtRest secrets,
-            ServerReports servers,
+            ServerKeyReports servers,
             Optional<EncryptionConfiguration.Provider> wanted,
             Duration patience,
             InstantSource clock,
@@ -114,7 +114,7 @@ final class KeyRotation implements AutoCloseable {
         try {
             finish(active, keepsKeys || !active.configuration().isOn());
             servers.settle(secrets.state(), patience);
-        } catch (KeyChangeRefused | StoreException e) {
+        } catch (KeyChangeRejected | StoreException e) {
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
                     .log("not all Secrets were re-encrypted; run secrets-encrypt reencrypt again");
@@ -205,7 +205,7 @@ final class KeyRotation implements AutoCloseable {
 
     private EncryptionState current() {
         if (secrets.look(Consistency.LINEARIZABLE) == SecretsAtRest.Look.SEALED) {
-            throw new KeyChangeRefused(
+            throw new KeyChangeRejected(
                     "this server's token cannot decrypt the cluster's encryption keys; copy server/token from "
                             + "another server and restart this one");
         }
@@ -216,7 +216,7 @@ final class KeyRotation implements AutoCloseable {
         EncryptionState now = current();
         requireKeys(now);
         if (!now.configuration().isOn()) {
-            throw new KeyChangeRefused("secrets encryption is disabled; run secrets-encrypt enable first");
+            throw new KeyChangeRejected("secrets encryption is disabled; run secrets-encrypt enable first");
         }
         return now;
     }
@@ -224,7 +224,7 @@ final class KeyRotation implements AutoCloseable {
     private EncryptionState notRotating() {
         EncryptionState now = current();
         if (!now.before().isAtRest()) {
-            throw new KeyChangeRefused(
+            throw new KeyChangeRejected(
                     ("a key rotation is in progress (stage %s); finish it with secrets-encrypt rotate-keys, then run "
                                     + "the command again")
                             .formatted(now.stage().word()));
@@ -234,13 +234,13 @@ final class KeyRotation implements AutoCloseable {
 
     private static void requireKeys(EncryptionState now) {
         if (now.configuration().keys().isEmpty()) {
-            throw new KeyChangeRefused("this cluster has no secrets encryption key; run secrets-encrypt enable first");
+            throw new KeyChangeRejected("this cluster has no secrets encryption key; run secrets-encrypt enable first");
         }
     }
 
     /** Uses K3s's wording. */
-    private KeyChangeRefused wrongStage(EncryptionState now) {
-        return new KeyChangeRefused(
+    private KeyChangeRejected wrongStage(EncryptionState now) {
+        return new KeyChangeRejected(
                 "incorrect stage: %s found on node %s".formatted(now.stage().word(), servers.node()));
     }
 
@@ -256,7 +256,7 @@ final class KeyRotation implements AutoCloseable {
 
     private void takeTurn() {
         if (isClosed || !turn.tryAcquire()) {
-            throw new KeyChangeRefused(
+            throw new KeyChangeRejected(
                     "another secrets encryption change is in progress on this server; see secrets-encrypt status");
         }
     }

@@ -8,7 +8,7 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.registry.ValueSeal;
+import io.kvorum.registry.ValueEncryption;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
  * write of a Secret compares that key, so a server that missed a change cannot write with a retired key. A replica can always decrypt
  * its data with the state in the same replica.
  */
-public final class SecretsAtRest implements ValueSeal {
+public final class SecretsAtRest implements ValueEncryption {
     static final Bytes SECRETS = Bytes.utf8("/registry/secrets/");
 
     private static final Logger LOG = LoggerFactory.getLogger(SecretsAtRest.class);
@@ -106,10 +106,8 @@ public final class SecretsAtRest implements ValueSeal {
         }
         if (!keys.canOpen(stored)) {
             try {
-                look(
-                        Consistency
-                                .SERIALIZABLE); // the value came from this replica, which therefore has the state with
-                                                // its key
+                look(Consistency.SERIALIZABLE); // the value came from this replica, which therefore has the state with
+                // its key
             } catch (StoreException e) {
                 LOG.atWarn()
                         .addKeyValue("reason", e.getMessage())
@@ -165,7 +163,7 @@ public final class SecretsAtRest implements ValueSeal {
                 return Look.SEALED;
             }
         }
-        throw new KeyChangeRefused("the encryption keys keep changing; try again");
+        throw new KeyChangeRejected("the encryption keys keep changing; try again");
     }
 
     private Optional<KeyValue> agreement(Consistency consistency) {
@@ -239,7 +237,7 @@ public final class SecretsAtRest implements ValueSeal {
      * Changes the keys or the stage, if the stored state is still the given one.
      *
      * @return the new state
-     * @throws KeyChangeRefused if the state changed concurrently
+     * @throws KeyChangeRejected if the state changed concurrently
      */
     EncryptionState change(
             EncryptionState from, EncryptionConfiguration configuration, RotationStage stage, RotationStage before) {
@@ -248,7 +246,7 @@ public final class SecretsAtRest implements ValueSeal {
         String secret = password.get();
         BootstrapData record = BootstrapData.read(store, secret, Consistency.LINEARIZABLE)
                 .orElseThrow(
-                        () -> new KeyChangeRefused(
+                        () -> new KeyChangeRejected(
                                 "the bootstrap data is not in the datastore yet, or is encrypted with a different token; try again"));
         record.setEncryption(next, clock.instant().toString());
         String agreed = JsonMapper.shared()
@@ -262,7 +260,7 @@ public final class SecretsAtRest implements ValueSeal {
         var answered = store.txn(new Operation.Txn(List.of(isInForce(from), record.isUnchanged()), acts, List.of()));
         look(Consistency.LINEARIZABLE);
         if (!answered.answer().succeeded() || !state().revision().equals(answered.revision())) {
-            throw new KeyChangeRefused("the encryption keys were modified concurrently; see secrets-encrypt status");
+            throw new KeyChangeRejected("the encryption keys were modified concurrently; see secrets-encrypt status");
         }
         return state();
     }

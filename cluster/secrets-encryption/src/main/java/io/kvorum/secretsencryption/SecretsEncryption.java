@@ -2,10 +2,10 @@ package io.kvorum.secretsencryption;
 
 import io.kvorum.engine.ClusterMember;
 import io.kvorum.model.OperatorError;
-import io.kvorum.registry.ValueSeal;
+import io.kvorum.registry.ValueEncryption;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.Route;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Secrets encryption on one server: the transformer for stored values, and the routes that show and change the keys. */
-public final class SecretsEncryption implements ServerPart {
+public final class SecretsEncryption implements ServerComponent {
     /** The path of the encryption status. */
     static final String STATUS = "/v1-k3s/encrypt/status";
     /** The path for changing the keys. */
@@ -25,11 +25,11 @@ public final class SecretsEncryption implements ServerPart {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private final SecretsAtRest secrets;
-    private final ServerReports servers;
+    private final ServerKeyReports servers;
     private final KeyRotation changes;
     private final EncryptionEndpoint endpoint;
 
-    private SecretsEncryption(SecretsAtRest secrets, ServerReports servers, KeyRotation changes) {
+    private SecretsEncryption(SecretsAtRest secrets, ServerKeyReports servers, KeyRotation changes) {
         this.secrets = secrets;
         this.servers = servers;
         this.changes = changes;
@@ -80,7 +80,7 @@ public final class SecretsEncryption implements ServerPart {
         var random = new SecureRandom();
         var secrets = new SecretsAtRest(store, disk.files, disk.state, password, clock, random);
         secrets.catchUp();
-        var servers = new ServerReports(store, secrets, new ServerReports.Self(self, node), members);
+        var servers = new ServerKeyReports(store, secrets, new ServerKeyReports.Self(self, node), members);
         var changes = new KeyRotation(
                 store, secrets, servers, disk.wanted.map(EncryptionFiles::provider), PATIENCE, clock, random);
         servers.start();
@@ -88,7 +88,7 @@ public final class SecretsEncryption implements ServerPart {
     }
 
     /** The transformer for the values that this server stores. */
-    public ValueSeal seal() {
+    public ValueEncryption seal() {
         return secrets;
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.secretsencryption;
 
 import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRefused;
+import io.kvorum.membership.SupervisorRejected;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
@@ -54,7 +54,7 @@ public final class SecretsEncryptionClient {
     private JsonNode read() {
         try (SupervisorClient supervisor = connect()) {
             return JsonMapper.shared().readTree(supervisor.get(SecretsEncryption.STATUS, Map.of()));
-        } catch (IOException | SupervisorRefused e) {
+        } catch (IOException | SupervisorRejected e) {
             throw new OperatorError("no response from the server: " + e.getMessage(), e);
         }
     }
@@ -86,7 +86,7 @@ public final class SecretsEncryptionClient {
                     "the operation is still running on the server after %d minutes; see secrets-encrypt status"
                             .formatted(LIMIT.toMinutes()),
                     e);
-        } catch (IOException | SupervisorRefused e) {
+        } catch (IOException | SupervisorRejected e) {
             throw new OperatorError("failed to change the encryption configuration: " + e.getMessage(), e);
         }
     }

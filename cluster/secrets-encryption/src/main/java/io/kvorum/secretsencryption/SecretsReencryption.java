@@ -46,7 +46,7 @@ final class SecretsReencryption {
      * Secret, and the next verifies that.
      *
      * @return the number of Secrets rewritten
-     * @throws KeyChangeRefused if the state changed concurrently, or a Secret cannot be decrypted
+     * @throws KeyChangeRejected if the state changed concurrently, or a Secret cannot be decrypted
      */
     long run(EncryptionState by) {
         store.readBarrier();
@@ -57,7 +57,7 @@ final class SecretsReencryption {
             pass(by);
         } while (written != before);
         if (closed > 0) {
-            throw new KeyChangeRefused(
+            throw new KeyChangeRejected(
                     ("no key of this cluster can decrypt %d Secrets, such as %s; no key was removed. Delete these "
                                     + "Secrets, then run the command again")
                             .formatted(closed, firstClosed));
@@ -97,7 +97,7 @@ final class SecretsReencryption {
     private void rewrite(Key key, EncryptionState by) {
         for (int tries = 1; tries <= TRIES; tries++) {
             if (isStopping.getAsBoolean()) {
-                throw new KeyChangeRefused("this server is shutting down; run the command again");
+                throw new KeyChangeRejected("this server is shutting down; run the command again");
             }
             Optional<KeyValue> found = find(key);
             if (found.isEmpty() || by.configuration().isUpToDate(found.get().value())) {
@@ -116,11 +116,11 @@ final class SecretsReencryption {
                 return;
             }
             if (!by.revision().equals(secrets.state().revision())) {
-                throw new KeyChangeRefused(
+                throw new KeyChangeRejected(
                         "the encryption keys were modified concurrently; see secrets-encrypt status");
             }
         }
-        throw new KeyChangeRefused("%s keeps being modified; run the command again".formatted(key));
+        throw new KeyChangeRejected("%s keeps being modified; run the command again".formatted(key));
     }
 
     private Optional<KeyValue> find(Key key) {

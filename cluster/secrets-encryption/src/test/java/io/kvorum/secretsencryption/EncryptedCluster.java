@@ -12,7 +12,7 @@ import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.raft.MemberId;
-import io.kvorum.registry.ValueSeal.Sealed;
+import io.kvorum.registry.ValueEncryption.Sealed;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.testing.SingleMemberLog;
 import java.io.IOException;
@@ -44,9 +44,9 @@ final class EncryptedCluster implements AutoCloseable {
     record RunningServer(
             String name,
             Path folder,
-            CutStore store,
+            CrashingStore store,
             SecretsAtRest secrets,
-            ServerReports reports,
+            ServerKeyReports reports,
             KeyRotation changes) {
         EncryptionEndpoint endpoint() {
             return new EncryptionEndpoint(secrets, reports, changes);
@@ -104,14 +104,14 @@ final class EncryptedCluster implements AutoCloseable {
     RunningServer start(String name, int writes, Optional<EncryptionConfiguration.Provider> wanted) {
         Path disk = folder.resolve(name);
         var random = new Random(7);
-        var way = new CutStore(store);
+        var way = new CrashingStore(store);
         var files = new EncryptionFiles(disk);
         EncryptionState onDisk = files.open(null, false, random);
         var clock = InstantSource.fixed(NOW);
         var secrets = new SecretsAtRest(way, files, onDisk, () -> PASSWORD, clock, random);
         secrets.catchUp();
-        var self = new ServerReports.Self(name.substring(1), name);
-        var reports = new ServerReports(way, secrets, self, () -> List.copyOf(members));
+        var self = new ServerKeyReports.Self(name.substring(1), name);
+        var reports = new ServerKeyReports(way, secrets, self, () -> List.copyOf(members));
         reports.look();
         var changes = new KeyRotation(way, secrets, reports, wanted, Duration.ofSeconds(2), clock, random);
         return new RunningServer(name, disk, way.cutAfter(writes), secrets, reports, changes);

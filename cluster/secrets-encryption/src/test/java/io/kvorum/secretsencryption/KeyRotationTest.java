@@ -10,7 +10,7 @@ import io.kvorum.engine.ClusterMember;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.registry.ValueSeal.Sealed;
+import io.kvorum.registry.ValueEncryption.Sealed;
 import io.kvorum.secretsencryption.EncryptedCluster.RunningServer;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
@@ -139,7 +139,7 @@ class KeyRotationTest {
         begin("aescbc");
 
         assertThatThrownBy(() -> h1.changes().rotate(false))
-                .isInstanceOf(KeyChangeRefused.class)
+                .isInstanceOf(KeyChangeRejected.class)
                 .hasMessage("incorrect stage: start found on node h1");
         assertThatThrownBy(() -> h1.changes().reencrypt(false, false)).hasMessageContaining("incorrect stage: start");
         whileItLooks(h2, () -> h1.changes().prepare(false));
@@ -187,7 +187,7 @@ class KeyRotationTest {
         cluster.join(third);
 
         assertThatThrownBy(h1.changes()::rotateKeys)
-                .isInstanceOf(KeyChangeRefused.class)
+                .isInstanceOf(KeyChangeRejected.class)
                 .hasMessageContaining("h3-00000000 has not loaded the current encryption keys");
         assertThat(keys(h1)).containsExactly(FIRST);
         cluster.remove(third);

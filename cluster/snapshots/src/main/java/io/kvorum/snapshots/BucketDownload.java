@@ -2,7 +2,7 @@ package io.kvorum.snapshots;
 
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
-import io.kvorum.snapshot.catalogue.Resolution;
+import io.kvorum.snapshot.catalogue.SnapshotMatch;
 import io.kvorum.snapshot.s3.BucketFailure;
 import io.kvorum.snapshot.s3.BucketSnapshot;
 import io.kvorum.snapshot.s3.S3Bucket;
@@ -40,7 +40,7 @@ public final class BucketDownload {
      *
      * @param text a name, a name prefix or a date, or a URL that ends in one of these
      * @return the downloaded copy
-     * @throws SnapshotRefused if no snapshot matches, or the download fails
+     * @throws SnapshotOperationFailed if no snapshot matches, or the download fails
      */
     public Copy fetch(String text, Path folder) {
         try (var bucket = new S3Bucket(placed(text).settings())) {
@@ -53,9 +53,9 @@ public final class BucketDownload {
             bucket.download(found.name(), target);
             return new Copy(target, found.location());
         } catch (BucketFailure | SnapshotDamaged | SnapshotInaccessible | IllegalArgumentException e) {
-            throw new SnapshotRefused(String.valueOf(e.getMessage()), e);
+            throw new SnapshotOperationFailed(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw new SnapshotRefused("cannot create the directory %s: %s".formatted(folder, e), e);
+            throw new SnapshotOperationFailed("cannot create the directory %s: %s".formatted(folder, e), e);
         }
     }
 
@@ -67,7 +67,7 @@ public final class BucketDownload {
         int bucketEnd = place.indexOf('/');
         int nameStart = place.lastIndexOf('/') + 1;
         if (bucketEnd < 1 || nameStart == place.length()) {
-            throw new SnapshotRefused(
+            throw new SnapshotOperationFailed(
                     "a snapshot URL must be s3://BUCKET/FOLDER/NAME or s3://BUCKET/NAME, not \"%s\"".formatted(text));
         }
         return options.at(
@@ -76,8 +76,8 @@ public final class BucketDownload {
 
     private BucketSnapshot find(String text, S3Bucket bucket) {
         List<BucketSnapshot> all = bucket.list();
-        return switch (Resolution.of(text, all, ZoneId.systemDefault())) {
-            case Resolution.Found<BucketSnapshot> found -> {
+        return switch (SnapshotMatch.of(text, all, ZoneId.systemDefault())) {
+            case SnapshotMatch.Found<BucketSnapshot> found -> {
                 if (!found.isExact()) {
                     notes.accept("\"%s\" resolves to %s, the newest match, taken %s"
                             .formatted(
@@ -87,8 +87,8 @@ public final class BucketDownload {
                 }
                 yield found.snapshot();
             }
-            case Resolution.Missing<BucketSnapshot> missing ->
-                throw new SnapshotRefused(
+            case SnapshotMatch.Missing<BucketSnapshot> missing ->
+                throw new SnapshotOperationFailed(
                         "no snapshot matches the name or date \"%s\" in %s; there are %d, the newest is %s"
                                 .formatted(
                                         text,

@@ -1,9 +1,9 @@
 package io.kvorum.snapshots;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.pki.EncryptedEnvelope;
+import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.pki.PkiException;
-import io.kvorum.pki.Seal;
-import io.kvorum.pki.SealedEnvelope;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.Inspection;
@@ -64,11 +64,11 @@ public final class Bundle {
      * @param snapshot a saved snapshot
      * @param token the cluster's token, in any format
      */
-    public void write(Path snapshot, String token, BundleContent.Folders folders, Seal seal) {
+    public void write(Path snapshot, String token, BundleContent.Folders folders, EnvelopeKey seal) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try (PlainSnapshot plain = PlainSnapshot.of(snapshot)) {
             String sealed =
-                    SealedEnvelope.close(BundleContent.of(token, folders).toBytes(), seal);
+                    EncryptedEnvelope.close(BundleContent.of(token, folders).toBytes(), seal);
             try {
                 Files.deleteIfExists(part);
                 pack(plain.file(), sealed, part);
@@ -78,9 +78,9 @@ public final class Bundle {
                 Files.deleteIfExists(part);
             }
         } catch (IOException e) {
-            throw new SnapshotRefused("the bundle %s cannot be written: %s".formatted(file, e), e);
+            throw new SnapshotOperationFailed("the bundle %s cannot be written: %s".formatted(file, e), e);
         } catch (PkiException | SnapshotDamaged | SnapshotInaccessible e) {
-            throw new SnapshotRefused(String.valueOf(e.getMessage()), e);
+            throw new SnapshotOperationFailed(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -106,12 +106,12 @@ public final class Bundle {
     }
 
     /** An unreadable bundle is worse than none. */
-    private static void check(Path part, Seal seal) throws IOException {
+    private static void check(Path part, EnvelopeKey seal) throws IOException {
         Path again = part.resolveSibling(part.getFileName() + ".db");
         try {
             new Bundle(part).extract(again);
             Inspection.of(again);
-            if (seal instanceof Seal.Passphrase) {
+            if (seal instanceof EnvelopeKey.Passphrase) {
                 new Bundle(part).content(seal);
             }
         } finally {
@@ -122,30 +122,31 @@ public final class Bundle {
     /**
      * Decrypts the content.
      *
-     * @throws SnapshotRefused if decryption fails
+     * @throws SnapshotOperationFailed if decryption fails
      */
-    public BundleContent content(Seal seal) {
+    public BundleContent content(EnvelopeKey seal) {
         try (var zip = new ZipFile(file.toFile());
                 InputStream in = zip.getInputStream(entry(zip, SEALED))) {
             String sealed = new String(in.readNBytes((int) MOST_SEALED_BYTES), StandardCharsets.UTF_8);
-            Optional<byte[]> opened = SealedEnvelope.open(sealed, seal);
-            return BundleContent.parse(opened.orElseThrow(
-                    () -> new SnapshotRefused("%s does not decrypt the bundle %s".formatted(named(seal), file))));
+            Optional<byte[]> opened = EncryptedEnvelope.open(sealed, seal);
+            return BundleContent.parse(opened.orElseThrow(() ->
+                    new SnapshotOperationFailed("%s does not decrypt the bundle %s".formatted(named(seal), file))));
         } catch (IOException | PkiException e) {
-            throw new SnapshotRefused("the bundle %s cannot be opened: %s".formatted(file, e.getMessage()), e);
+            throw new SnapshotOperationFailed("the bundle %s cannot be opened: %s".formatted(file, e.getMessage()), e);
         }
     }
 
-    private static String named(Seal seal) {
+    private static String named(EnvelopeKey seal) {
         return switch (seal) {
-            case Seal.Passphrase _ -> "the passphrase";
-            case Seal.Holder _, Seal.Recipient _ -> "the key";
+            case EnvelopeKey.Passphrase _ -> "the passphrase";
+            case EnvelopeKey.Holder _, EnvelopeKey.Recipient _ -> "the key";
         };
     }
 
     private ZipEntry entry(ZipFile zip, String name) {
         return Optional.ofNullable(zip.getEntry(name))
-                .orElseThrow(() -> new SnapshotRefused("%s is not a bundle: it contains no %s".formatted(file, name)));
+                .orElseThrow(() ->
+                        new SnapshotOperationFailed("%s is not a bundle: it contains no %s".formatted(file, name)));
     }
 
     /** Extracts the database atomically, replacing an existing file. */
@@ -162,7 +163,8 @@ public final class Bundle {
             }
             AtomicFile.publish(part, target);
         } catch (IOException e) {
-            throw new SnapshotRefused("the bundle %s is damaged or cannot be unpacked: %s".formatted(file, e), e);
+            throw new SnapshotOperationFailed(
+                    "the bundle %s is damaged or cannot be unpacked: %s".formatted(file, e), e);
         }
     }
 
@@ -192,7 +194,7 @@ public final class Bundle {
         try {
             content.put(folders, notes);
         } catch (IOException e) {
-            throw new SnapshotRefused("the bundle's files cannot be written: " + e, e);
+            throw new SnapshotOperationFailed("the bundle's files cannot be written: " + e, e);
         }
     }
 }

@@ -57,8 +57,9 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         add("manifests", folders.manifests(), files);
         long bytes = files.values().stream().mapToLong(String::length).sum();
         if (bytes > MOST_BYTES || files.size() > MOST_FILES) {
-            throw new SnapshotRefused("%d configuration and manifest files with %d MiB exceed the limit of a bundle"
-                    .formatted(files.size(), bytes >> 20));
+            throw new SnapshotOperationFailed(
+                    "%d configuration and manifest files with %d MiB exceed the limit of a bundle"
+                            .formatted(files.size(), bytes >> 20));
         }
         return new BundleContent(token, files);
     }
@@ -98,7 +99,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
             });
             return new BundleContent(document.path("token").asString(""), files);
         } catch (JacksonException | IllegalArgumentException e) {
-            throw new SnapshotRefused("the encrypted part of the bundle has an unknown format", e);
+            throw new SnapshotOperationFailed("the encrypted part of the bundle has an unknown format", e);
         }
     }
 

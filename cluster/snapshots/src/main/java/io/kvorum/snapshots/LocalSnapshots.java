@@ -6,9 +6,9 @@ import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.Inspection;
 import io.kvorum.snapshot.catalogue.PlainSnapshot;
-import io.kvorum.snapshot.catalogue.Resolution;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
+import io.kvorum.snapshot.catalogue.SnapshotMatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -44,7 +44,7 @@ public final class LocalSnapshots {
     /**
      * Resolves a path, a name in the directory, a name prefix or a date.
      *
-     * @throws SnapshotRefused if no snapshot matches; the message lists the existing ones
+     * @throws SnapshotOperationFailed if no snapshot matches; the message lists the existing ones
      */
     public Path find(String text) {
         Path path = Path.of(text);
@@ -56,8 +56,8 @@ public final class LocalSnapshots {
                 ? path.toAbsolutePath().getParent()
                 : folder;
         List<SavedSnapshot> all = new SnapshotCatalogue(place).list();
-        return switch (Resolution.of(path.getFileName().toString(), all, ZoneId.systemDefault())) {
-            case Resolution.Found<SavedSnapshot> found -> {
+        return switch (SnapshotMatch.of(path.getFileName().toString(), all, ZoneId.systemDefault())) {
+            case SnapshotMatch.Found<SavedSnapshot> found -> {
                 if (!found.isExact()) {
                     notes.accept("\"%s\" resolves to %s, the newest match, taken %s"
                             .formatted(
@@ -67,8 +67,8 @@ public final class LocalSnapshots {
                 }
                 yield found.snapshot().file();
             }
-            case Resolution.Missing<SavedSnapshot> missing ->
-                throw new SnapshotRefused(missing(text, place, missing.candidates()));
+            case SnapshotMatch.Missing<SavedSnapshot> missing ->
+                throw new SnapshotOperationFailed(missing(text, place, missing.candidates()));
         };
     }
 
@@ -92,23 +92,23 @@ public final class LocalSnapshots {
      *
      * @param wanted the token that a restore would use
      */
-    public ObjectNode inspect(Path file, WantedToken wanted) {
+    public ObjectNode inspect(Path file, TokenSelection wanted) {
         return look(() -> {
             try (PlainSnapshot plain = PlainSnapshot.of(file)) {
                 Inspection seen = Inspection.of(plain.file());
                 ObjectNode document = describe(file, seen);
-                document.put("token", tokenFits(SealedAuthorities.open(seen, wanted.password(seen))));
+                document.put("token", tokenFits(SnapshotBootstrapData.open(seen, wanted.password(seen))));
                 return document;
             }
         });
     }
 
-    private static String tokenFits(SealedAuthorities authorities) {
+    private static String tokenFits(SnapshotBootstrapData authorities) {
         return switch (authorities) {
-            case SealedAuthorities.Opened _ -> "fits";
-            case SealedAuthorities.Absent _ -> "not needed: the snapshot contains no CA keys";
-            case SealedAuthorities.Closed _ -> "unknown; specify it with --token";
-            case SealedAuthorities.Unfit unfit ->
+            case SnapshotBootstrapData.Opened _ -> "fits";
+            case SnapshotBootstrapData.Absent _ -> "not needed: the snapshot contains no CA keys";
+            case SnapshotBootstrapData.Closed _ -> "unknown; specify it with --token";
+            case SnapshotBootstrapData.Unfit unfit ->
                 UNFIT
                         + ": the snapshot needs the token of %s, not of %s"
                                 .formatted(String.join(", ", unfit.present()), unfit.tried());
@@ -152,7 +152,7 @@ public final class LocalSnapshots {
         try {
             return act.get();
         } catch (SnapshotDamaged | SnapshotInaccessible e) {
-            throw new SnapshotRefused(String.valueOf(e.getMessage()), e);
+            throw new SnapshotOperationFailed(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -198,7 +198,7 @@ public final class LocalSnapshots {
                 } else if (alive.size() < MOST_COMPARED_KEYS) {
                     alive.put(key, sum(record.value()));
                 } else {
-                    throw new SnapshotRefused("snapshots of more than %d keys are too large to be compared"
+                    throw new SnapshotOperationFailed("snapshots of more than %d keys are too large to be compared"
                             .formatted(MOST_COMPARED_KEYS));
                 }
             });

@@ -93,16 +93,16 @@ final class NamespaceRestore {
      * Restores the namespace.
      *
      * @param isDryRun true to only report what would be created
-     * @throws SnapshotRefused if the snapshot has no such namespace
+     * @throws SnapshotOperationFailed if the snapshot has no such namespace
      */
     Outcome run(Path snapshot, String namespace, boolean isDryRun) {
         if (!NAME.matcher(namespace).matches()) {
-            throw new SnapshotRefused("\"%s\" is not a valid namespace name".formatted(namespace));
+            throw new SnapshotOperationFailed("\"%s\" is not a valid namespace name".formatted(namespace));
         }
         List<String> failed = new ArrayList<>();
         List<Wanted> all = wanted(opened(stored(snapshot, namespace), failed), namespace);
         if (all.isEmpty() && failed.isEmpty()) {
-            throw new SnapshotRefused("the snapshot %s contains no objects of the namespace \"%s\""
+            throw new SnapshotOperationFailed("the snapshot %s contains no objects of the namespace \"%s\""
                     .formatted(snapshot.getFileName(), namespace));
         }
         List<String> created = new ArrayList<>();
@@ -158,8 +158,9 @@ final class NamespaceRestore {
                 Bytes before = isDeletion ? alive.remove(key) : alive.put(key, record.value());
                 bytes[0] += (isDeletion ? 0 : record.value().length()) - (before == null ? 0 : before.length());
                 if (bytes[0] > MOST_BYTES) {
-                    throw new SnapshotRefused("the namespace %s is larger than the %d MiB that can be restored at once"
-                            .formatted(namespace, MOST_BYTES >> 20));
+                    throw new SnapshotOperationFailed(
+                            "the namespace %s is larger than the %d MiB that can be restored at once"
+                                    .formatted(namespace, MOST_BYTES >> 20));
                 }
             });
         }

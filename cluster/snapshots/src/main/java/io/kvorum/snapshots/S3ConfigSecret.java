@@ -18,7 +18,7 @@ public final class S3ConfigSecret {
         this.cluster = cluster;
     }
 
-    /** @throws SnapshotRefused if the Secret does not exist or cannot be read */
+    /** @throws SnapshotOperationFailed if the Secret does not exist or cannot be read */
     S3Options read(String name) {
         Map<String, String> given = new TreeMap<>();
         data(NAMESPACE + "secrets/" + name).properties().forEach(each -> {
@@ -40,11 +40,11 @@ public final class S3ConfigSecret {
     private JsonNode data(String path) {
         try {
             return cluster.find(path)
-                    .orElseThrow(() -> new SnapshotRefused(
+                    .orElseThrow(() -> new SnapshotOperationFailed(
                             "--etcd-s3-config-secret requires %s, which does not exist".formatted(path)))
                     .path("data");
         } catch (IOException e) {
-            throw new SnapshotRefused("%s cannot be read: %s".formatted(path, e.getMessage()), e);
+            throw new SnapshotOperationFailed("%s cannot be read: %s".formatted(path, e.getMessage()), e);
         }
     }
 
@@ -52,7 +52,8 @@ public final class S3ConfigSecret {
         try {
             return new String(Base64.getDecoder().decode(value.asString("")), StandardCharsets.UTF_8).strip();
         } catch (IllegalArgumentException e) {
-            throw new SnapshotRefused("the Secret %s contains a value that is not valid base64".formatted(name), e);
+            throw new SnapshotOperationFailed(
+                    "the Secret %s contains a value that is not valid base64".formatted(name), e);
         }
     }
 }

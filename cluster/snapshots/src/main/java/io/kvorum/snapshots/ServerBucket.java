@@ -136,7 +136,7 @@ final class ServerBucket {
             try (var bucket = new S3Bucket(options.settings())) {
                 return new Result(work.apply(bucket, options), Optional.of(bucket.location()), Optional.empty());
             }
-        } catch (BucketFailure | SnapshotRefused | IllegalArgumentException e) {
+        } catch (BucketFailure | SnapshotOperationFailed | IllegalArgumentException e) {
             LOG.atError().addKeyValue("reason", e.getMessage()).log("an S3 snapshot operation failed");
             return new Result(List.of(), Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
         }

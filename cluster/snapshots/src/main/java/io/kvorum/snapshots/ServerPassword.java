@@ -18,13 +18,13 @@ public final class ServerPassword {
      * a rotation.
      *
      * @return if neither matches, the given token's password, or else the other's; empty if there is none
-     * @throws SnapshotRefused if a token cannot be read
+     * @throws SnapshotOperationFailed if a token cannot be read
      */
     public static Optional<String> fitting(Inspection snapshot, Path serverFolder, @Nullable String given) {
         Optional<String> wanted = of(serverFolder, given);
-        if (SealedAuthorities.open(snapshot, wanted) instanceof SealedAuthorities.Unfit) {
+        if (SnapshotBootstrapData.open(snapshot, wanted) instanceof SnapshotBootstrapData.Unfit) {
             Optional<String> present = of(serverFolder, null);
-            if (SealedAuthorities.open(snapshot, present) instanceof SealedAuthorities.Opened) {
+            if (SnapshotBootstrapData.open(snapshot, present) instanceof SnapshotBootstrapData.Opened) {
                 return present;
             }
         }
@@ -34,7 +34,7 @@ public final class ServerPassword {
     /**
      * The password of the given token, or else of the one in the server's directory; empty if there is neither.
      *
-     * @throws SnapshotRefused if the token cannot be read
+     * @throws SnapshotOperationFailed if the token cannot be read
      */
     static Optional<String> of(Path serverFolder, @Nullable String given) {
         Path file = serverFolder.resolve("token");
@@ -46,7 +46,7 @@ public final class ServerPassword {
                     ? Optional.of(ServerToken.parse(Files.readString(file)).password())
                     : Optional.empty();
         } catch (IOException | PkiException e) {
-            throw new SnapshotRefused(
+            throw new SnapshotOperationFailed(
                     "the cluster's token cannot be read (%s): %s"
                             .formatted(given == null ? file : "--token", e.getMessage()),
                     e);

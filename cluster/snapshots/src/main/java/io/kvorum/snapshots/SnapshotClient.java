@@ -1,8 +1,8 @@
 package io.kvorum.snapshots;
 
-import io.kvorum.http.CommandConnection;
+import io.kvorum.http.CliConnection;
+import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Pem;
-import io.kvorum.pki.PinnedServerTrust;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
@@ -45,7 +45,7 @@ public final class SnapshotClient {
     /**
      * @param dataFolder the server's data directory, such as {@code /var/lib/rancher/k3s}
      * @param token the cluster's token; null for the one in the data directory
-     * @throws SnapshotRefused if the CA or the token cannot be read
+     * @throws SnapshotOperationFailed if the CA or the token cannot be read
      */
     public static SnapshotClient of(Path dataFolder, URI server, @Nullable String token) {
         Path authority = dataFolder.resolve("server/tls/server-ca.crt");
@@ -55,9 +55,9 @@ public final class SnapshotClient {
             return new SnapshotClient(
                     server,
                     ServerToken.parse(text).password(),
-                    Trust.clientContext(new PinnedServerTrust(Pem.certificates(authority)), null));
+                    Trust.clientContext(new ClusterCaTrustManager(Pem.certificates(authority)), null));
         } catch (IOException | PkiException e) {
-            throw new SnapshotRefused(
+            throw new SnapshotOperationFailed(
                     ("cannot read %s and %s; run this command as root on a server that has been started, or set its "
                                     + "--data-dir (%s)")
                             .formatted(authority, tokenFile, e.getMessage()),
@@ -74,34 +74,35 @@ public final class SnapshotClient {
      * Blocks until the server has completed the request.
      *
      * @param progress receives the name of a step and its number of completed entries
-     * @throws SnapshotRefused if the server is unreachable or rejects the request
+     * @throws SnapshotOperationFailed if the server is unreachable or rejects the request
      */
     public JsonNode ask(ObjectNode request, BiConsumer<String, Long> progress) {
         try {
             HttpURLConnection connection = post(request.toString().getBytes(StandardCharsets.UTF_8));
             int status = connection.getResponseCode();
             if (status == 401 || status == 403) {
-                throw new SnapshotRefused(
+                throw new SnapshotOperationFailed(
                         "the server rejected the token (status %d); use the token in server/token".formatted(status));
             }
-            JsonNode last = lastLine(CommandConnection.answer(connection), progress);
+            JsonNode last = lastLine(CliConnection.answer(connection), progress);
             if (last.path("kind").asString("").equals("Status") || status != 200) {
-                throw new SnapshotRefused(last.path("message").asString("the server responded with status " + status));
+                throw new SnapshotOperationFailed(
+                        last.path("message").asString("the server responded with status " + status));
             }
             return last;
         } catch (ConnectException e) {
-            throw new SnapshotRefused(
+            throw new SnapshotOperationFailed(
                     "no response from the server at %s; snapshots require a running server, so start it first"
                             .formatted(server),
                     e);
         } catch (IOException e) {
-            throw new SnapshotRefused("the request to %s failed: %s".formatted(server, e), e);
+            throw new SnapshotOperationFailed("the request to %s failed: %s".formatted(server, e), e);
         }
     }
 
     private HttpURLConnection post(byte[] request) throws IOException {
         HttpURLConnection connection =
-                CommandConnection.to(server.resolve(SnapshotEndpoint.PATH), tls, CONNECT_LIMIT, ANSWER_LIMIT);
+                CliConnection.to(server.resolve(SnapshotEndpoint.PATH), tls, CONNECT_LIMIT, ANSWER_LIMIT);
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setRequestProperty("Accept", SnapshotEndpoint.LINES);
         connection.setRequestProperty("Authorization", credentials());

@@ -4,7 +4,7 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
-import io.kvorum.snapshot.catalogue.SaveBusy;
+import io.kvorum.snapshot.catalogue.SaveInProgress;
 import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.store.StoreException;
@@ -60,9 +60,9 @@ public final class SnapshotEndpoint implements Endpoint {
             }
         } catch (JacksonException e) {
             fail(exchange, 400, "the request is not JSON: " + e.getOriginalMessage());
-        } catch (SnapshotRefused | IllegalArgumentException e) {
+        } catch (SnapshotOperationFailed | IllegalArgumentException e) {
             fail(exchange, 400, String.valueOf(e.getMessage()));
-        } catch (SaveBusy e) {
+        } catch (SaveInProgress e) {
             fail(exchange, 409, String.valueOf(e.getMessage()));
         } catch (SnapshotDamaged | SnapshotInaccessible | StoreException e) {
             fail(exchange, 500, String.valueOf(e.getMessage()));
@@ -192,9 +192,9 @@ public final class SnapshotEndpoint implements Endpoint {
             ObjectNode last;
             try {
                 last = carryOut(request, progress);
-            } catch (SnapshotRefused
+            } catch (SnapshotOperationFailed
                     | IllegalArgumentException
-                    | SaveBusy
+                    | SaveInProgress
                     | SnapshotDamaged
                     | SnapshotInaccessible
                     | StoreException e) {

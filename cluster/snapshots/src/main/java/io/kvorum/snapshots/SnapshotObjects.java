@@ -1,7 +1,7 @@
 package io.kvorum.snapshots;
 
-import io.kvorum.snapshot.catalogue.Particulars;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshot.catalogue.SnapshotDetails;
 import io.kvorum.snapshot.s3.BucketSnapshot;
 import io.kvorum.snapshot.s3.S3Settings;
 import java.nio.charset.StandardCharsets;
@@ -93,14 +93,14 @@ public final class SnapshotObjects {
 
     static ObjectNode of(SavedSnapshot snapshot, String thisNode) {
         String name = snapshot.name().text();
-        String node = snapshot.particulars().map(Particulars::node).orElse(thisNode);
+        String node = snapshot.particulars().map(SnapshotDetails::node).orElse(thisNode);
         ObjectNode object = JsonMapper.shared().createObjectNode();
         object.put("apiVersion", VERSION).put("kind", "ETCDSnapshotFile");
         ObjectNode metadata = object.putObject("metadata").put("name", objectName(LOCAL, name, snapshot.location()));
         metadata.put("creationTimestamp", time(snapshot));
         metadata.putObject("labels").put(STORAGE_NODE, thisNode);
         snapshot.particulars()
-                .map(Particulars::tokenHash)
+                .map(SnapshotDetails::tokenHash)
                 .filter(hash -> !hash.isEmpty())
                 .ifPresent(hash -> metadata.putObject("annotations").put(TOKEN_HASH, hash));
         ObjectNode spec = object.putObject("spec")
@@ -115,7 +115,7 @@ public final class SnapshotObjects {
         return object;
     }
 
-    private static void metadata(Particulars known, ObjectNode into) {
+    private static void metadata(SnapshotDetails known, ObjectNode into) {
         into.put("revision", Long.toString(known.revision()));
         into.put("hash", known.hash());
         into.put("entries", Long.toString(known.entries()));

@@ -1,10 +1,10 @@
 package io.kvorum.snapshots;
 
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.Retention;
-import io.kvorum.snapshot.catalogue.SaveBusy;
-import io.kvorum.snapshot.catalogue.SaveOrder;
+import io.kvorum.snapshot.catalogue.SaveInProgress;
+import io.kvorum.snapshot.catalogue.SaveOptions;
 import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
@@ -39,7 +39,7 @@ public final class SnapshotService implements AutoCloseable {
     /** The free space that a snapshot must leave on its disk, which often also holds the store. */
     private static final long SPARE_BYTES = 64L << 20;
 
-    private final Supplier<FrozenContent> store;
+    private final Supplier<PointInTimeContent> store;
     private final SnapshotSettings settings;
     private final Naming naming;
     private final InstantSource clock;
@@ -69,7 +69,7 @@ public final class SnapshotService implements AutoCloseable {
      * @param store supplies the store's current content
      */
     public SnapshotService(
-            Supplier<FrozenContent> store,
+            Supplier<PointInTimeContent> store,
             SnapshotSettings settings,
             Naming naming,
             InstantSource clock,
@@ -132,9 +132,9 @@ public final class SnapshotService implements AutoCloseable {
             SnapshotCatalogue target = catalogueOf(request.folder());
             boolean isCompressed = request.isCompressed().orElse(settings.isCompressed());
             SavedSnapshot saved;
-            try (FrozenContent content = store.get()) {
+            try (PointInTimeContent content = store.get()) {
                 refuseWithoutRoom(target.folder(), content.sizeBytes(), isCompressed);
-                var order = new SaveOrder(request.prefix(), naming.node(), isCompressed, naming.tokenHash());
+                var order = new SaveOptions(request.prefix(), naming.node(), isCompressed, naming.tokenHash());
                 saved = target.save(order, content, now, progress);
             }
             tell(saved, since(from));
@@ -142,7 +142,7 @@ public final class SnapshotService implements AutoCloseable {
             List<SavedSnapshot> deleted = prune(target, retention.after(saved.name()));
             return new Saved(saved, deleted, upload(saved, request, progress));
         } catch (RuntimeException e) {
-            if (!(e instanceof SaveBusy)) {
+            if (!(e instanceof SaveInProgress)) {
                 String name = "%s-%s-%d".formatted(request.prefix(), naming.node(), now.getEpochSecond());
                 observer.failed(new FailedSnapshot(name, now, String.valueOf(e.getMessage())), since(from));
             }
@@ -188,7 +188,7 @@ public final class SnapshotService implements AutoCloseable {
     static void requireDirectory(SnapshotSettings settings, Path folder) {
         boolean isOwn = settings.isOwnFolder() && folder.equals(settings.folder());
         if (!isOwn && !Files.isDirectory(folder)) {
-            throw new SnapshotRefused(
+            throw new SnapshotOperationFailed(
                     "the snapshot directory %s does not exist; create it, or use the default directory"
                             .formatted(folder));
         }
@@ -204,13 +204,13 @@ public final class SnapshotService implements AutoCloseable {
             long needed = stateBytes * (isCompressed ? 3 : 1) + SPARE_BYTES;
             long there = Files.getFileStore(present).getUsableSpace();
             if (there < needed) {
-                throw new SnapshotRefused(
+                throw new SnapshotOperationFailed(
                         ("a snapshot may need %d MiB and must leave free space for the datastore, but the disk of %s has "
                                         + "%d MiB left; free some space or set another --etcd-snapshot-dir")
                                 .formatted(needed >> 20, folder, there >> 20));
             }
         } catch (IOException e) {
-            throw new SnapshotRefused("cannot determine the free disk space of %s: %s".formatted(folder, e), e);
+            throw new SnapshotOperationFailed("cannot determine the free disk space of %s: %s".formatted(folder, e), e);
         }
     }
 

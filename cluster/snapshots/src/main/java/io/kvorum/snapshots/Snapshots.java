@@ -1,11 +1,11 @@
 package io.kvorum.snapshots;
 
 import io.kvorum.model.Sha256;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.Route.Access;
-import io.kvorum.supervisor.ServerPart;
+import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Wires one server's snapshots: the schedule, the HTTP endpoint and the ETCDSnapshotFile objects. */
-public final class Snapshots implements ServerPart {
-    private final SnapshotRecords records;
+public final class Snapshots implements ServerComponent {
+    private final SnapshotFileController records;
     private final SnapshotService service;
     private final SnapshotEndpoint endpoint;
 
@@ -32,12 +32,13 @@ public final class Snapshots implements ServerPart {
             SnapshotSettings settings,
             String node,
             Supplier<String> password,
-            Supplier<FrozenContent> store,
+            Supplier<PointInTimeContent> store,
             ClusterApi api,
             PrometheusRegistry metrics) {
         var cluster = new Api(api);
         var clock = InstantSource.system();
-        this.records = new SnapshotRecords(cluster, new SnapshotEvents(cluster, node, clock, new SecureRandom()), node);
+        this.records =
+                new SnapshotFileController(cluster, new SnapshotEvents(cluster, node, clock, new SecureRandom()), node);
         var observers = new SnapshotObservers(List.of(new SnapshotMetrics(metrics), records));
         this.service = new SnapshotService(
                 store,

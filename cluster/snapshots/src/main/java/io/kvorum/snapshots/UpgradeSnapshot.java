@@ -1,10 +1,10 @@
 package io.kvorum.snapshots;
 
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.Retention;
-import io.kvorum.snapshot.catalogue.SaveOrder;
+import io.kvorum.snapshot.catalogue.SaveOptions;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.store.StoreException;
@@ -28,21 +28,25 @@ public final class UpgradeSnapshot {
      * @param password the server token's password
      */
     public static void save(
-            SnapshotSettings settings, String node, String password, Supplier<FrozenContent> store, Instant now)
+            SnapshotSettings settings, String node, String password, Supplier<PointInTimeContent> store, Instant now)
             throws InterruptedException {
         if (!settings.isScheduled()) {
             LOG.atWarn().log("no snapshot is saved before this upgrade, because of --etcd-disable-snapshots");
             return;
         }
-        try (FrozenContent content = store.get()) {
+        try (PointInTimeContent content = store.get()) {
             SnapshotService.requireDirectory(settings, settings.folder());
             SnapshotService.refuseWithoutRoom(settings.folder(), content.sizeBytes(), settings.isCompressed());
             var catalogue = new SnapshotCatalogue(settings.folder());
-            var order = new SaveOrder(PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password));
+            var order = new SaveOptions(PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password));
             SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});
             LOG.atInfo().addKeyValue("file", saved.file()).log("saved a snapshot before the upgrade");
             catalogue.prune(new Retention(PREFIX, node, KEPT).after(saved.name()));
-        } catch (SnapshotRefused | SnapshotInaccessible | SnapshotDamaged | StoreException | UncheckedIOException e) {
+        } catch (SnapshotOperationFailed
+                | SnapshotInaccessible
+                | SnapshotDamaged
+                | StoreException
+                | UncheckedIOException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("stopped while saving the snapshot");
             }

@@ -52,7 +52,7 @@ class NamespaceRestoreTest {
         objects.put("/registry/services/endpoints/shop/s", object("v1", "Endpoints", "shop", "s", ""));
         objects.put("/registry/example.com/widgets/shop/w", object("example.com/v1", "Widget", "shop", "w", ""));
         snapshot = folder.resolve("on-demand-h1-1");
-        SnapshotWriter.write(snapshot, new SnapshotOf(objects));
+        SnapshotWriter.write(snapshot, new FakeSnapshotContent(objects));
     }
 
     @Test
@@ -107,7 +107,7 @@ class NamespaceRestoreTest {
         objects.put(
                 "/registry/secrets/shop/bank",
                 Bytes.utf8("k8s:enc:secretbox:v1:old:").concat(Bytes.wrap(secret)));
-        SnapshotWriter.write(snapshot, SnapshotOf.values(objects));
+        SnapshotWriter.write(snapshot, FakeSnapshotContent.values(objects));
 
         assertThat(restore.run(snapshot, "shop", false).created()).containsExactly("secrets/bank");
         assertThat(cluster.objects
@@ -124,8 +124,8 @@ class NamespaceRestoreTest {
 
     @Test
     void aNamespaceThatIsNotInTheSnapshotIsRejected() {
-        assertThatThrownBy(() -> restore.run(snapshot, "nowhere", false)).isInstanceOf(SnapshotRefused.class);
-        assertThatThrownBy(() -> restore.run(snapshot, ".*", false)).isInstanceOf(SnapshotRefused.class);
+        assertThatThrownBy(() -> restore.run(snapshot, "nowhere", false)).isInstanceOf(SnapshotOperationFailed.class);
+        assertThatThrownBy(() -> restore.run(snapshot, ".*", false)).isInstanceOf(SnapshotOperationFailed.class);
     }
 
     private static String object(String version, String kind, String namespace, String name, String more) {

@@ -56,7 +56,7 @@ class S3ConfigSecretTest {
     @Test
     void aSecretThatIsMissingIsNamed() {
         assertThatThrownBy(() -> secret.read("s3"))
-                .isInstanceOf(SnapshotRefused.class)
+                .isInstanceOf(SnapshotOperationFailed.class)
                 .hasMessageContaining(SECRETS + "s3");
     }
 

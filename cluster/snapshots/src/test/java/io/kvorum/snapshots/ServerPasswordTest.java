@@ -45,7 +45,7 @@ class ServerPasswordTest {
     private Inspection sealedTo(String password) {
         Path snapshot = folder.resolve("on-demand-h1-1");
         String sealed = BootstrapCipher.encrypt(password, "{}".getBytes(StandardCharsets.UTF_8));
-        SnapshotWriter.write(snapshot, new SnapshotOf(Map.of(BootstrapCipher.storageKey(password), sealed)));
+        SnapshotWriter.write(snapshot, new FakeSnapshotContent(Map.of(BootstrapCipher.storageKey(password), sealed)));
         return Inspection.of(snapshot);
     }
 }

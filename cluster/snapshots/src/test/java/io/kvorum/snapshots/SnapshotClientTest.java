@@ -41,7 +41,7 @@ class SnapshotClientTest {
         answer(401, "{\"kind\":\"Status\",\"message\":\"not authorized\"}");
 
         assertThatThrownBy(this::ask)
-                .isInstanceOf(SnapshotRefused.class)
+                .isInstanceOf(SnapshotOperationFailed.class)
                 .hasMessageContaining("the server rejected the token (status 401)");
     }
 
@@ -49,7 +49,9 @@ class SnapshotClientTest {
     void anErrorKeepsTheServersMessage() {
         answer(400, "{\"kind\":\"Status\",\"message\":\"there is no snapshot a\"}");
 
-        assertThatThrownBy(this::ask).isInstanceOf(SnapshotRefused.class).hasMessage("there is no snapshot a");
+        assertThatThrownBy(this::ask)
+                .isInstanceOf(SnapshotOperationFailed.class)
+                .hasMessage("there is no snapshot a");
     }
 
     private void answer(int status, String text) {

@@ -3,7 +3,7 @@ package io.kvorum.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.snapshot.EtcdBucket;
-import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -16,10 +16,10 @@ class UpgradeSnapshotTest {
     @TempDir
     Path directory;
 
-    private record Content(Path scratch, long sizeBytes) implements FrozenContent {
+    private record Content(Path scratch, long sizeBytes) implements PointInTimeContent {
         @Override
         public void scan(EtcdBucket bucket, Visitor visitor) {
-            new SnapshotOf(Map.of("/registry/configmaps/default/a", "{}")).scan(bucket, visitor);
+            new FakeSnapshotContent(Map.of("/registry/configmaps/default/a", "{}")).scan(bucket, visitor);
         }
 
         @Override

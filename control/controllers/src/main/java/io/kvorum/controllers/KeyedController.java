@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** A controller that reconciles keys from a work queue, with at most one worker per key. */
 public abstract class KeyedController implements Controller {
     private final ControlLoop loop;
-    private final Pacing pacing = new Pacing(System::nanoTime);
+    private final ReconcileThrottle pacing = new ReconcileThrottle(System::nanoTime);
 
     protected KeyedController(String name, int workers) {
         this.loop = new ControlLoop(name, workers, key -> pacing.reconcile(key, this::reconcile));
@@ -25,7 +25,7 @@ public abstract class KeyedController implements Controller {
     /** Moves the actual state of this key's object towards its desired state. */
     protected abstract Result reconcile(ObjectKey key);
 
-    /** Returns the objects that this reconciliation is going to visit, and delays the next one by their number. See {@link Pacing}. */
+    /** Returns the objects that this reconciliation is going to visit, and delays the next one by their number. See {@link ReconcileThrottle}. */
     protected final <T> List<T> paced(ObjectKey key, List<T> objects) {
         pacing.visited(key, objects.size());
         return objects;

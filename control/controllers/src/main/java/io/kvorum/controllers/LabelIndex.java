@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LabelIndex<T extends HasMetadata> {
     private final Function<ObjectKey, Optional<T>> objects;
     private final Predicate<T> isIncluded;
-    private final Postings postings = new Postings();
+    private final InvertedIndex postings = new InvertedIndex();
 
     LabelIndex(Function<ObjectKey, Optional<T>> objects, Predicate<T> isIncluded) {
         this.objects = objects;
@@ -45,7 +45,7 @@ public final class LabelIndex<T extends HasMetadata> {
     }
 
     private synchronized List<ObjectKey> candidates(String namespace, LabelSelector selector) {
-        return postings.under(Term.rarest(namespace, selector, postings::count));
+        return postings.under(IndexTerm.rarest(namespace, selector, postings::count));
     }
 
     void changed(@Nullable T before, @Nullable T after) {
@@ -62,10 +62,10 @@ public final class LabelIndex<T extends HasMetadata> {
 
     private synchronized void replace(@Nullable T removed, @Nullable T added) {
         if (removed != null) {
-            postings.remove(Term.of(removed), ObjectKey.of(removed));
+            postings.remove(IndexTerm.of(removed), ObjectKey.of(removed));
         }
         if (added != null) {
-            postings.add(Term.of(added), ObjectKey.of(added));
+            postings.add(IndexTerm.of(added), ObjectKey.of(added));
         }
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A workload's {@code minReadySeconds}, applied at one instant. Immutable. */
 public record MinReady(Duration minimum, Instant now) {
     public static MinReady of(@Nullable Integer seconds, InstantSource clock) {
-        return new MinReady(Duration.ofSeconds(Values.or(seconds, 0)), clock.instant());
+        return new MinReady(Duration.ofSeconds(OptionalFields.or(seconds, 0)), clock.instant());
     }
 
     public boolean isAvailable(Pod pod) {

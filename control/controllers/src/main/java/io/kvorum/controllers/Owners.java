@@ -11,7 +11,7 @@ public final class Owners {
 
     public static Optional<OwnerReference> controllerOf(HasMetadata object) {
         for (OwnerReference owner : object.getMetadata().getOwnerReferences()) {
-            if (Values.isTrue(owner.getController())) {
+            if (OptionalFields.isTrue(owner.getController())) {
                 return Optional.of(owner);
             }
         }

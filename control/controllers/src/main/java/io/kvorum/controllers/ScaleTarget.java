@@ -16,16 +16,22 @@ public final class ScaleTarget {
     /** The scale of one object and its API path. */
     public record Scaled(String path, Scale scale) {
         public int wanted() {
-            return scale.getSpec() == null ? 0 : Values.or(scale.getSpec().getReplicas(), 0);
+            return scale.getSpec() == null
+                    ? 0
+                    : OptionalFields.or(scale.getSpec().getReplicas(), 0);
         }
 
         public int present() {
-            return scale.getStatus() == null ? 0 : Values.or(scale.getStatus().getReplicas(), 0);
+            return scale.getStatus() == null
+                    ? 0
+                    : OptionalFields.or(scale.getStatus().getReplicas(), 0);
         }
 
         /** Returns the pod selector in query syntax; empty if the object has none. */
         public String selector() {
-            return scale.getStatus() == null ? "" : Values.or(scale.getStatus().getSelector(), "");
+            return scale.getStatus() == null
+                    ? ""
+                    : OptionalFields.or(scale.getStatus().getSelector(), "");
         }
     }
 

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the objects of a namespaced kind, such as Services, whose selector selects a given object. Thread-safe. */
 public final class SelectorIndex {
-    private record Entry(LabelSelector selector, List<Term> terms) {}
+    private record Entry(LabelSelector selector, List<IndexTerm> terms) {}
 
     private final Map<ObjectKey, Entry> entries = new HashMap<>();
-    private final Postings postings = new Postings();
+    private final InvertedIndex postings = new InvertedIndex();
 
     /** Sets the selector of an object. Null removes it. */
     public synchronized void put(ObjectKey key, @Nullable LabelSelector selector) {
@@ -28,7 +28,7 @@ public final class SelectorIndex {
             postings.remove(known.terms, key);
         }
         if (selector != null) {
-            List<Term> terms = Term.rarest(key.namespace(), selector, postings::count);
+            List<IndexTerm> terms = IndexTerm.rarest(key.namespace(), selector, postings::count);
             entries.put(key, new Entry(selector, terms));
             postings.add(terms, key);
         }
@@ -46,6 +46,6 @@ public final class SelectorIndex {
     }
 
     synchronized List<ObjectKey> candidates(HasMetadata object) {
-        return postings.under(Term.of(object));
+        return postings.under(IndexTerm.of(object));
     }
 }

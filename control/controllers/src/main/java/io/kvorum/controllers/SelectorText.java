@@ -13,7 +13,7 @@ public final class SelectorText {
         if (selector == null) {
             return "nil";
         }
-        String labels = new TreeMap<>(Values.or(selector.getMatchLabels()))
+        String labels = new TreeMap<>(OptionalFields.or(selector.getMatchLabels()))
                 .entrySet().stream()
                         .map(label -> label.getKey() + ": " + label.getValue() + ",")
                         .collect(Collectors.joining());

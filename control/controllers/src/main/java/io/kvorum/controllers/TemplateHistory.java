@@ -30,13 +30,13 @@ public final class TemplateHistory {
     private static final String STATEFUL_SET_HASH_LABEL = "controller.kubernetes.io/hash";
 
     private final ObjectApi api;
-    private final Claims claims;
+    private final ControllerRefManager claims;
     private final Orphans<ControllerRevision> orphans;
     private final Informer<ControllerRevision> revisions;
 
     public TemplateHistory(ObjectApi api, Informer<ControllerRevision> revisions) {
         this.api = api;
-        this.claims = new Claims(api);
+        this.claims = new ControllerRefManager(api);
         this.revisions = revisions;
         this.orphans = new Orphans<>(revisions);
     }
@@ -129,7 +129,7 @@ public final class TemplateHistory {
 
     /** The hash of a DaemonSet's revision. The pods of a StatefulSet carry the revision's name instead. */
     public static String hash(ControllerRevision revision) {
-        return Values.or(revision.getMetadata().getLabels()).getOrDefault(HASH_LABEL, "");
+        return OptionalFields.or(revision.getMetadata().getLabels()).getOrDefault(HASH_LABEL, "");
     }
 
     /** The template that a revision recorded. */

@@ -52,7 +52,7 @@ class CertificatesTest {
     }
 
     private void approve(String name) {
-        decide(name, "Approved", Values.now(InstantSource.system()));
+        decide(name, "Approved", OptionalFields.now(InstantSource.system()));
     }
 
     private CertificateSigningRequestStatus status(String name) {
@@ -106,7 +106,7 @@ class CertificatesTest {
         request("old", CLIENT, "ann", "trusted");
         request("new", CLIENT, "ann", "trusted");
 
-        decide("new", "Denied", Values.now(InstantSource.system()));
+        decide("new", "Denied", OptionalFields.now(InstantSource.system()));
         decide("old", "Denied", "2026-01-01T00:00:00Z");
 
         eventually(() -> assertThat(cluster.api.find(CertificateSigningRequest.class, ObjectKey.ofCluster("old")))

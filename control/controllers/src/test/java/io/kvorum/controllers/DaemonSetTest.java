@@ -18,7 +18,7 @@ class DaemonSetTest {
 
     @Test
     void aDaemonHasOnePodPerNodeAndFollowsItsTemplate() {
-        cluster.readyNode(PretendNode.NAME);
+        cluster.readyNode(FakeNode.NAME);
         api.create(cluster.daemonSet("agent", "image:1"));
         eventually(() -> {
             assertThat(cluster.pods()).hasSize(1);

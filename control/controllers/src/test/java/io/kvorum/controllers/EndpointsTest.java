@@ -33,7 +33,7 @@ class EndpointsTest {
 
     @Test
     void endpointsListReadyPodsWithTheirNamedPorts() {
-        cluster.readyNode(PretendNode.NAME); // slices omit the pods of a node that does not exist
+        cluster.readyNode(FakeNode.NAME); // slices omit the pods of a node that does not exist
         var _ = heartbeats.scheduleWithFixedDelay(this::heartbeat, 0, 100, TimeUnit.MILLISECONDS);
         api.create(service("web"));
         api.create(cluster.deployment("web", 2, "image:1"));
@@ -72,7 +72,7 @@ class EndpointsTest {
     private void heartbeat() {
         api.mergePatchStatus(
                 Node.class,
-                ObjectKey.ofCluster(PretendNode.NAME),
+                ObjectKey.ofCluster(FakeNode.NAME),
                 "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastHeartbeatTime\":\"%s\"}]}}"
                         .formatted(Instant.now()));
     }

@@ -45,7 +45,7 @@ class FinishedJobTest {
 
     @Test
     void finishedJobIsDeletedOnlyAfterItsTtl() {
-        finish("new", Values.now(InstantSource.system()));
+        finish("new", OptionalFields.now(InstantSource.system()));
         finish("old", "2026-01-01T00:00:00Z");
 
         eventually(() -> assertThat(cluster.api.find(Job.class, new ObjectKey("default", "old")))

@@ -46,7 +46,7 @@ class NodeTest {
 
     @Test
     void podIsEvictedByATaintThatItDoesNotTolerate() {
-        cluster.readyNode(PretendNode.NAME);
+        cluster.readyNode(FakeNode.NAME);
         api.create(cluster.pod("plain", Map.of()));
         Pod patient = new PodBuilder(cluster.pod("patient", Map.of()))
                 .editSpec()
@@ -60,7 +60,7 @@ class NodeTest {
         eventually(() -> assertThat(cluster.pods()).hasSize(2).allMatch(PodState::isReady));
         api.change(
                 Node.class,
-                ObjectKey.ofCluster(PretendNode.NAME),
+                ObjectKey.ofCluster(FakeNode.NAME),
                 node -> new NodeBuilder(node)
                         .editOrNewSpec()
                         .addNewTaint()

@@ -31,6 +31,6 @@ class ScaleDownOrderTest {
     @Test
     void restartsOfSidecarsCountAndThoseOfOtherInitContainersDoNot() {
         List<Pod> pods = List.of(pod("a", "Never", 9), pod("b", "Always", 1));
-        assertThat(PodRank.leastWantedFirst(pods, List.of())).isEqualTo(pods.reversed());
+        assertThat(ScaleDownOrder.leastWantedFirst(pods, List.of())).isEqualTo(pods.reversed());
     }
 }

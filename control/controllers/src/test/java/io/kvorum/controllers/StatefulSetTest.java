@@ -227,8 +227,8 @@ class StatefulSetTest {
         update("image:2", "a safer version");
 
         eventually(() -> assertThat(revisions())
-                .anyMatch(revision ->
-                        Values.or(revision.getMetadata().getAnnotations()).containsValue("a safer version")));
+                .anyMatch(revision -> OptionalFields.or(revision.getMetadata().getAnnotations())
+                        .containsValue("a safer version")));
     }
 
     private void update(String image, String cause) {

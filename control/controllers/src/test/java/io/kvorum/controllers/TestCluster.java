@@ -37,13 +37,13 @@ final class TestCluster implements AutoCloseable {
     final MemoryApi server = new MemoryApi(InstantSource.system());
     final KubernetesClient client = Clients.inProcess(server, List.of());
     final ObjectApi api = new ObjectApi(client);
-    final PretendNode node;
+    final FakeNode node;
     private final Informers informers = new Informers(client);
     private final ControllerManager controllers;
 
     TestCluster() {
-        node = new PretendNode(client);
-        ControllersConfig config = ControllersConfig.defaults(AUTHORITY, new PretendSigners(), List.of("10.42.0.0/16"))
+        node = new FakeNode(client);
+        ControllersConfig config = ControllersConfig.defaults(AUTHORITY, new FakeSigners(), List.of("10.42.0.0/16"))
                 .withNodeMonitorGrace(Duration.ofSeconds(2));
         controllers = new ControllerManager(client, informers, config, InstantSource.system());
         try {

@@ -40,13 +40,13 @@ final class ClusterEvents implements ClusterState.Observer {
     }
 
     private final String schedulerName;
-    private final Inbox inbox;
+    private final PendingChanges inbox;
     private final SchedulingQueue queue;
     private final DevicesState devices;
     private final ClusterState state;
     private @Nullable DevicesView devicesView;
 
-    ClusterEvents(String schedulerName, Inbox inbox, SchedulingQueue queue, DevicesState devices) {
+    ClusterEvents(String schedulerName, PendingChanges inbox, SchedulingQueue queue, DevicesState devices) {
         this.schedulerName = schedulerName;
         this.inbox = inbox;
         this.queue = queue;

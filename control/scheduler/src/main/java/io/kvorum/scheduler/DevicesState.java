@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodResourceClaims;
-import io.kvorum.scheduler.devices.DeviceOffers;
+import io.kvorum.scheduler.devices.DeviceInventory;
 import io.kvorum.scheduler.devices.DevicePools;
 import io.kvorum.scheduler.devices.DeviceSelectors;
 import io.kvorum.scheduler.state.DevicesView;
@@ -39,7 +39,7 @@ final class DevicesState {
     private final Map<ObjectKey, Promise> promises = new HashMap<>();
     private final Map<String, ResourceSlice> slices = new TreeMap<>();
     private final Map<String, DeviceClass> classes = new TreeMap<>();
-    private @Nullable DeviceOffers offers;
+    private @Nullable DeviceInventory offers;
     /** Null after a change, and rebuilt lazily because most pods request no devices. */
     private @Nullable DevicesView view;
 
@@ -142,8 +142,8 @@ final class DevicesState {
     }
 
     private DevicesView look() {
-        DeviceOffers known =
-                offers == null ? new DeviceOffers(DevicePools.of(slices.values()), classes, selectors) : offers;
+        DeviceInventory known =
+                offers == null ? new DeviceInventory(DevicePools.of(slices.values()), classes, selectors) : offers;
         offers = known;
         Map<ObjectKey, ResourceClaim> all = new HashMap<>(claims);
         Set<ObjectKey> promised = new HashSet<>();

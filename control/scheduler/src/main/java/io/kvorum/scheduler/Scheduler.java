@@ -10,8 +10,8 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodResourceClaims;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
+import io.kvorum.scheduler.placement.NodeChooser;
 import io.kvorum.scheduler.placement.Placement;
-import io.kvorum.scheduler.placement.Placer;
 import io.kvorum.scheduler.placement.Preemption;
 import io.kvorum.scheduler.placement.ResourceClaimFilters;
 import io.kvorum.scheduler.state.ClusterState;
@@ -45,7 +45,7 @@ public final class Scheduler implements AutoCloseable {
 
     private final Informers informers;
     private final RandomGenerator random;
-    private final Inbox inbox = new Inbox();
+    private final PendingChanges inbox = new PendingChanges();
     private final SchedulingQueue queue = new SchedulingQueue();
     private final EventRecorder events;
     private final DevicesState devices;
@@ -54,7 +54,7 @@ public final class Scheduler implements AutoCloseable {
     private final ClusterState state;
     private final DefaultSpread spread;
     private final Informer<PodDisruptionBudget> budgets;
-    private final Placer placer;
+    private final NodeChooser placer;
     private final Binder binder;
     private final FailureReporter failures;
     /** At most one thread per claim that is being deallocated. */
@@ -77,7 +77,7 @@ public final class Scheduler implements AutoCloseable {
         this.state = changes.state();
         this.spread = new DefaultSpread(informers);
         this.budgets = informers.of(PodDisruptionBudget.class);
-        this.placer = new Placer(state, random);
+        this.placer = new NodeChooser(state, random);
         this.binder = new Binder(api, events, new ClaimBinding(api, informers), deviceBinding, this::bindingFailed);
         this.failures = new FailureReporter(api, events, config.schedulerName(), clock, this::reportFailed);
         changes.listen(informers, spread);

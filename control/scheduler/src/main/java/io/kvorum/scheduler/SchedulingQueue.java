@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.kvorum.client.Backoff;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.scheduler.placement.Spread;
+import io.kvorum.scheduler.placement.TopologySpread;
 import io.kvorum.scheduler.state.AffinityTerm;
 import io.kvorum.scheduler.state.PodInfo;
 import io.kvorum.scheduler.state.PodSelector;
@@ -243,7 +243,7 @@ final class SchedulingQueue {
             }
         }
         for (TopologySpreadConstraint constraint : entry.pod.pod().getSpec().getTopologySpreadConstraints()) {
-            if (Spread.isRequired(constraint)) {
+            if (TopologySpread.isRequired(constraint)) {
                 watches.add(new Watch(entry, PodSelector.of(constraint, entry.pod), false));
             }
         }

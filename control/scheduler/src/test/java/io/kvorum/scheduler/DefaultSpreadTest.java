@@ -12,8 +12,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.kvorum.scheduler.placement.NodeChooser;
 import io.kvorum.scheduler.placement.Placement;
-import io.kvorum.scheduler.placement.Placer;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.PodInfo;
 import java.util.List;
@@ -69,7 +69,7 @@ class DefaultSpreadTest {
 
     private static Placement choose(ClusterState cluster) {
         PodInfo replica = PodInfo.of(pod("web", "100m"));
-        return new Placer(cluster, new Random(7))
+        return new NodeChooser(cluster, new Random(7))
                 .choose(replica, DefaultSpread.constraints(replica.pod(), List.of(), WEB));
     }
 

@@ -12,8 +12,8 @@ import io.fabric8.kubernetes.api.model.PodAntiAffinity;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
+import io.kvorum.scheduler.placement.NodeChooser;
 import io.kvorum.scheduler.placement.Placement;
-import io.kvorum.scheduler.placement.Placer;
 import io.kvorum.scheduler.placement.Preemption;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.Nodes;
@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 
 class LargeClusterTest {
     private final ClusterState state = Sample.cluster();
-    private final Placer placer = new Placer(state, new Random(7));
+    private final NodeChooser placer = new NodeChooser(state, new Random(7));
     private int podReads;
 
     @Test
     void theSampleShrinksFromHalfOfTheNodesToFivePercent() {
-        assertThat(Stream.of(0, 99, 100, 200, 1000, 5000, 10_000).map(Placer::sampleSize))
+        assertThat(Stream.of(0, 99, 100, 200, 1000, 5000, 10_000).map(NodeChooser::sampleSize))
                 .containsExactly(0, 99, 100, 100, 420, 500, 500);
     }
 

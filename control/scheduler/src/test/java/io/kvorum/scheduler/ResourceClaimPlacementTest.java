@@ -19,7 +19,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.scheduler.devices.DeviceOffers;
+import io.kvorum.scheduler.devices.DeviceInventory;
 import io.kvorum.scheduler.devices.DevicePools;
 import io.kvorum.scheduler.placement.Placement;
 import io.kvorum.scheduler.state.ClusterState;
@@ -104,7 +104,7 @@ class ResourceClaimPlacementTest {
                 new DevicesView(
                         Arrays.stream(claims).collect(Collectors.toMap(ObjectKey::of, Function.identity())),
                         Set.of(),
-                        new DeviceOffers(
+                        new DeviceInventory(
                                 DevicePools.of(List.of(slice("b", "gpu-0"))),
                                 Map.of("gpu", deviceClass("gpu")),
                                 (expression, _, device) -> device.getName().startsWith(expression))),

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
+import io.kvorum.scheduler.placement.NodeChooser;
 import io.kvorum.scheduler.placement.Placement;
-import io.kvorum.scheduler.placement.Placer;
 import io.kvorum.scheduler.placement.Preemption;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.DevicesView;
@@ -68,7 +68,8 @@ final class Sample {
     static ClusterState cluster(DevicesView devices, Host... hosts) {
         ClusterState cluster = new ClusterState(
                 () -> devices,
-                new ClusterEvents("", new Inbox(), new SchedulingQueue(), new DevicesState((_, _, _) -> false)));
+                new ClusterEvents(
+                        "", new PendingChanges(), new SchedulingQueue(), new DevicesState((_, _, _) -> false)));
         int number = 0;
         for (Host host : hosts) {
             cluster.put(host.node);
@@ -89,7 +90,7 @@ final class Sample {
     }
 
     static Placement choose(Pod pod, ClusterState cluster) {
-        return new Placer(cluster, new Random(7))
+        return new NodeChooser(cluster, new Random(7))
                 .choose(PodInfo.of(pod), pod.getSpec().getTopologySpreadConstraints());
     }
 

@@ -24,7 +24,7 @@ class SchedulingQueueTest {
 
     private final SchedulingQueue queue = new SchedulingQueue();
     private final ClusterState state =
-            new ClusterEvents("", new Inbox(), queue, new DevicesState((_, _, _) -> false)).state();
+            new ClusterEvents("", new PendingChanges(), queue, new DevicesState((_, _, _) -> false)).state();
 
     @Test
     void podsAreOrderedByPriorityAndThenByAge() {

@@ -35,10 +35,10 @@ public final class CriClient implements AutoCloseable {
     private final CallCounts calls = new CallCounts();
 
     public CriClient(Path socket) {
-        this(new RuntimeSocket(socket));
+        this(new RuntimeChannel(socket));
     }
 
-    private CriClient(RuntimeSocket socket) {
+    private CriClient(RuntimeChannel socket) {
         this(socket, socket::close);
     }
 

@@ -4,14 +4,14 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.EventRecorder;
-import io.kvorum.kubelet.config.NodeAgentConfig;
+import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.containerd.ImageLists;
-import io.kvorum.kubelet.csi.DriverStatistics;
-import io.kvorum.kubelet.eviction.NodeRelief;
+import io.kvorum.kubelet.csi.CsiVolumeStatistics;
+import io.kvorum.kubelet.eviction.NodePressureEviction;
 import io.kvorum.kubelet.eviction.PodEvictor;
+import io.kvorum.kubelet.eviction.PodUsageMeter;
 import io.kvorum.kubelet.eviction.PressureGauge;
-import io.kvorum.kubelet.eviction.UsageMeter;
-import io.kvorum.kubelet.image.ImageCleaner;
+import io.kvorum.kubelet.image.ImageGarbageCollector;
 import io.kvorum.kubelet.image.RuntimeImages;
 import io.kvorum.kubelet.manifest.StaticPods;
 import io.kvorum.kubelet.server.LogRotation;
@@ -37,18 +37,18 @@ final class Housekeeping implements AutoCloseable {
     /** The same interval as in upstream's kubelet. */
     private static final Duration VOLUME_LOOK = Duration.ofMinutes(1);
 
-    private final NodeAgentConfig config;
+    private final KubeletConfig config;
     private final NodeRuntime runtime;
     private final PressureGauge pressure;
-    private final DriverStatistics statistics;
+    private final CsiVolumeStatistics statistics;
     private final InstantSource clock;
     private final CountDownLatch closing = new CountDownLatch(1);
 
     Housekeeping(
-            NodeAgentConfig config,
+            KubeletConfig config,
             NodeRuntime runtime,
             PressureGauge pressure,
-            DriverStatistics statistics,
+            CsiVolumeStatistics statistics,
             InstantSource clock) {
         this.config = config;
         this.runtime = runtime;
@@ -59,7 +59,7 @@ final class Housekeeping implements AutoCloseable {
 
     /** @param pods this node's pods from the API server, which must already have been listed */
     void start(Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder) {
-        NodeAgentConfig.Limits limits = config.limits();
+        KubeletConfig.Limits limits = config.limits();
         ImageLists lists = new ImageLists(
                 config.paths().images(),
                 image -> runtime.cri()
@@ -68,8 +68,8 @@ final class Housekeeping implements AutoCloseable {
                 new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock);
         RuntimeImages images =
                 new RuntimeImages(runtime.cri(), config.paths().containerdRoot(), () -> kept(lists), pods);
-        ImageCleaner cleaner = new ImageCleaner(images, limits.images(), clock);
-        NodeRelief relief = relief(pods, evictor, recorder, cleaner);
+        ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
+        NodePressureEviction relief = relief(pods, evictor, recorder, cleaner);
         repeat("volume-conditions", VOLUME_LOOK, () -> tellTroubles(pods.get(), recorder));
         repeat("image-archives", LOOK, () -> runtime.archives().importNew());
         repeat("log-rotation", LOOK, rotation::rotate);
@@ -90,23 +90,23 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
-    private NodeRelief relief(
-            Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder, ImageCleaner cleaner) {
+    private NodePressureEviction relief(
+            Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder, ImageGarbageCollector cleaner) {
         String name = config.identity().name();
         ObjectReference node = new ObjectReferenceBuilder()
                 .withKind("Node")
                 .withName(name)
                 .withUid(name)
                 .build();
-        return new NodeRelief(
+        return new NodePressureEviction(
                 config.limits().eviction(),
-                new NodeRelief.Parts(
+                new NodePressureEviction.Parts(
                         pressure::look,
                         cleaner::removeAllUnused,
                         () -> pods.get().stream()
                                 .filter(pod -> !StaticPods.isMirror(pod))
                                 .toList(),
-                        new UsageMeter(runtime.cri(), config.paths()),
+                        new PodUsageMeter(runtime.cri(), config.paths()),
                         evictor,
                         (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message)));
     }

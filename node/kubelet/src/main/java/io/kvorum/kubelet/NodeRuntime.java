@@ -6,7 +6,7 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.cgroup.CgroupDriverSelection;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.containerd.CniFolders;
+import io.kvorum.kubelet.containerd.CniDirectories;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.kubelet.containerd.Containerd;
 import io.kvorum.kubelet.containerd.ContainerdSettings;
@@ -21,7 +21,7 @@ import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.ImageSync;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.Cgroups;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.linux.OomScore;
 import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.mirror.ImageMirror;
@@ -89,7 +89,7 @@ public final class NodeRuntime implements AutoCloseable {
         ContainerdSettings settings = new ContainerdSettings(
                 plan.paths(),
                 plan.programs().containerd(),
-                CniFolders.of(plan.network(), plan.paths()),
+                CniDirectories.of(plan.network(), plan.paths()),
                 plan.pauseImage(),
                 plan.defaults(),
                 host,
@@ -112,7 +112,7 @@ public final class NodeRuntime implements AutoCloseable {
                 ContainerdTemplate.cgroupDriver(plan.paths().containerdConfig()).or(plan::cgroupDriver);
         return new HostFeatures(
                 OomScore.protectThisProcess(),
-                new MachineFacts().securityModules().appArmor(),
+                new HostInfo().securityModules().appArmor(),
                 cgroups.hasController("hugetlb"),
                 CgroupDriverSelection.select(cgroups, SystemdSlices.isAvailable(), configured));
     }

@@ -3,9 +3,9 @@ package io.kvorum.store;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; calls block and throw a {@link StoreException} on failure.
  */
 public interface Store extends AutoCloseable {
-    Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency);
+    Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency);
 
     /**
      * Reads the first keys of a range at a revision, from this replica if it has reached that revision. {@link KeyScan} reads a whole
@@ -27,7 +27,7 @@ public interface Store extends AutoCloseable {
         int items = limit.items();
         while (true) {
             try {
-                Answer.OfRange answer = range(new Operation.Range(range, at, items), consistency)
+                OperationResult.OfRange answer = range(new Operation.Range(range, at, items), consistency)
                         .answer();
                 return new KeyPage(answer.items(), answer.more());
             } catch (StoreException.ResponseTooLarge e) {
@@ -49,12 +49,12 @@ public interface Store extends AutoCloseable {
      * is also the revision of its first write operation. The embedded store creates one revision per transaction, as etcd does; a SQL
      * store creates one per key.
      */
-    default Answered<Answer.OfTxn> txn(Operation.Txn txn) {
+    default Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn) {
         return txn(txn, null);
     }
 
     /** Runs a transaction that succeeds only in the fence's term. */
-    Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence);
+    Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence);
 
     /** Compacts the history before the revision. Reads and watches of it then fail with {@link StoreException.Compacted}. */
     void compact(Revision revision);

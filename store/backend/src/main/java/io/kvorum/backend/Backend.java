@@ -3,7 +3,7 @@ package io.kvorum.backend;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.model.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,7 +118,7 @@ public final class Backend implements AutoCloseable {
         long length = data.get(JAVA_LONG, Lmdb.VAL_SIZE);
         if (length == POSITION_BYTES) {
             environment.valuesHaveNoChecksums();
-        } else if (length != POSITION_BYTES + Seal.BYTES) {
+        } else if (length != POSITION_BYTES + ValueChecksum.BYTES) {
             throw environment.seal(table).damaged("the applied index has %d bytes".formatted(length));
         }
     }
@@ -351,7 +351,7 @@ public final class Backend implements AutoCloseable {
 
     private static void sync(Path path) {
         try {
-            Folders.sync(path);
+            Directories.sync(path);
         } catch (IOException e) {
             throw new UncheckedIOException("bringing " + path + " to stable storage failed", e);
         }

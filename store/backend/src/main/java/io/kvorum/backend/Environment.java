@@ -38,7 +38,7 @@ final class Environment {
     final Path folder;
     final MemorySegment handle;
     private final Map<String, Integer> tables;
-    private final Map<Integer, Seal> seals = new HashMap<>();
+    private final Map<Integer, ValueChecksum> seals = new HashMap<>();
     /** False for files of the first versions, whose values have no checksums. Set once, before the first read. */
     private boolean isSealed = true;
 
@@ -103,7 +103,7 @@ final class Environment {
             MemorySegment out = arena.allocate(JAVA_INT);
             check(lmdb.dbiOpen(txn, arena.allocateFrom(name), Lmdb.DBI_CREATE, out), "opening table " + name);
             tables.put(name, out.get(JAVA_INT, 0));
-            seals.put(out.get(JAVA_INT, 0), new Seal(this, name));
+            seals.put(out.get(JAVA_INT, 0), new ValueChecksum(this, name));
         }
     }
 
@@ -192,8 +192,8 @@ final class Environment {
         isSealed = false;
     }
 
-    Seal seal(int table) {
-        Seal seal = seals.get(table);
+    ValueChecksum seal(int table) {
+        ValueChecksum seal = seals.get(table);
         if (seal == null) {
             throw new IllegalArgumentException("unknown table " + table);
         }
@@ -202,7 +202,7 @@ final class Environment {
 
     /** Returns the stored size of a value, including its checksum. */
     long sealedBytes(Bytes value) {
-        return (long) value.length() + (isSealed ? Seal.BYTES : 0);
+        return (long) value.length() + (isSealed ? ValueChecksum.BYTES : 0);
     }
 
     /** Writes a value into the space that LMDB reserved for it. */

@@ -40,7 +40,7 @@ public final class Accounts {
         return currentReplica.get().mvcc().auth();
     }
 
-    public void change(AuthChange change, Allowance allowance) {
+    public void change(AuthChange change, AuthCheck allowance) {
         // Not checked in the state machine: members of an earlier release would accept it and diverge.
         if (change instanceof AuthChange.GrantPermission grant
                 && !grant.permission().hasKeys()) {
@@ -86,7 +86,7 @@ public final class Accounts {
         // The index after the dot only imitates etcd's token format.
         token.append('.').append(currentReplica.get().applied().index());
         AuthChange.Secret secret = new AuthChange.Secret(token.toString());
-        change(new AuthChange.AssignToken(name, secret), new Allowance(state.revision()));
+        change(new AuthChange.AssignToken(name, secret), new AuthCheck(state.revision()));
         return secret;
     }
 

@@ -76,7 +76,7 @@ final class AppliedBatch {
     /** True if an idle cluster writes such entries all the time. */
     boolean hasOnlyHeartbeats() {
         return results.stream()
-                .allMatch(result -> Heartbeats.includes(result.entry().command(), result.applied()));
+                .allMatch(result -> HeartbeatWrites.includes(result.entry().command(), result.applied()));
     }
 
     void apply() {

@@ -47,7 +47,7 @@ final class Applier implements StateMachine {
             Quorum quorum,
             LeadershipListeners leadershipListeners,
             Sweeper sweeper,
-            LeaseClock leaseClock,
+            LeaseExpiry leaseClock,
             AuthTokens tokens,
             Quota quota) {}
 
@@ -103,11 +103,11 @@ final class Applier implements StateMachine {
     }
 
     private void publish(List<AppliedBatch.Result> results, Replica replica) {
-        List<Page> pages = new ArrayList<>();
+        List<RevisionEvents> pages = new ArrayList<>();
         for (AppliedBatch.Result result : results) {
             Applied applied = result.applied();
             if (applied != null && !applied.events().isEmpty()) {
-                pages.add(new Page(applied.revision(), applied.events()));
+                pages.add(new RevisionEvents(applied.revision(), applied.events()));
             }
             if (applied != null) {
                 tell(result.entry().command(), applied.outcome());

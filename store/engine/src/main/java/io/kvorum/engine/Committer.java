@@ -64,7 +64,7 @@ final class Committer implements AutoCloseable {
     /**
      * Schedules a flush after entries were applied.
      *
-     * @param hasOnlyHeartbeats see {@link Heartbeats}
+     * @param hasOnlyHeartbeats see {@link HeartbeatWrites}
      */
     void changed(Replica replica, BooleanSupplier hasOnlyHeartbeats) {
         if (!isDue.get()) {

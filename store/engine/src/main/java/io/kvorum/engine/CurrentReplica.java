@@ -2,8 +2,8 @@ package io.kvorum.engine;
 
 import io.kvorum.backend.Backend;
 import io.kvorum.backend.BackendException;
-import io.kvorum.files.Folders;
-import io.kvorum.raft.Durations;
+import io.kvorum.files.Directories;
+import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class CurrentReplica implements AutoCloseable {
     private static final int MOST_HOLDS = 64;
 
     private final Semaphore holds = new Semaphore(MOST_HOLDS);
-    private final DataFolder data;
+    private final DataDirectory data;
     private final EngineConfig config;
     private final Replica.Monitoring monitoring;
     private volatile Replica current;
@@ -31,8 +31,8 @@ final class CurrentReplica implements AutoCloseable {
     /** @param damaged is called when corruption is found; must not block */
     CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
         this.config = config;
-        this.monitoring = new Replica.Monitoring(damaged, Durations.ofDisk());
-        this.data = new DataFolder(config.dataFolder());
+        this.monitoring = new Replica.Monitoring(damaged, DurationHistogram.ofDisk());
+        this.data = new DataDirectory(config.dataFolder());
         this.current = Replica.open(data.open(), data.library(), config, monitoring);
     }
 
@@ -113,7 +113,7 @@ final class CurrentReplica implements AutoCloseable {
         }
     }
 
-    Durations commits() {
+    DurationHistogram commits() {
         return monitoring.commits();
     }
 
@@ -141,7 +141,7 @@ final class CurrentReplica implements AutoCloseable {
 
     private static void discard(Path folder) {
         try {
-            Folders.delete(folder);
+            Directories.delete(folder);
         } catch (IOException e) {
             log.atWarn()
                     .setCause(e)

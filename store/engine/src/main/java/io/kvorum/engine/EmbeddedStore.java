@@ -4,26 +4,26 @@ import io.kvorum.backend.BackendException;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.Outcome;
 import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.mvcc.TxnRules;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.PeerTraffic;
 import io.kvorum.raft.ReplicatedLog;
-import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.LeadershipListeners;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.StoreStatus;
@@ -50,7 +50,7 @@ public final class EmbeddedStore implements Store {
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
     private final Waiters waiters;
     private final AppliedIndex appliedIndex;
-    private final ReadRounds readRounds;
+    private final ReadBarrierBatcher readRounds;
     private final WatchHub hub;
     private final Committer committer;
     private final Sweeper sweeper;
@@ -58,13 +58,13 @@ public final class EmbeddedStore implements Store {
     private final Proposer proposer;
     private final Quota quota;
     private final Reads reads;
-    private final LeaseClock leaseClock;
+    private final LeaseExpiry leaseClock;
     private final AutoCompactor autoCompactor;
     private final Leases leases;
-    private final Upkeep upkeep;
+    private final Maintenance upkeep;
     private final Members members;
     private final LearnerPromoter learnerPromoter;
-    private final HistoryCheck historyCheck;
+    private final CorruptionCheck historyCheck;
     private final ClusterVersion clusterVersion;
     private final Accounts accounts;
     private final Scrubber scrubber;
@@ -78,7 +78,7 @@ public final class EmbeddedStore implements Store {
         quorum = new Quorum(clock);
         waiters = new Waiters(config.maxWaitingRequests(), config.maxWaitingBytes(), config.requestDeadline());
         appliedIndex = new AppliedIndex(currentReplica.get().applied().index());
-        readRounds = new ReadRounds(log, appliedIndex, quorum, config.requestDeadline());
+        readRounds = new ReadBarrierBatcher(log, appliedIndex, quorum, config.requestDeadline());
         hub = new WatchHub(config.historyBytes(), currentReplica::get, health);
         committer = new Committer(currentReplica, health, waiters, flushes, this::failed);
         sweeper = new Sweeper(currentReplica, committer);
@@ -90,8 +90,10 @@ public final class EmbeddedStore implements Store {
         quota = new Quota(config.quotaBytes(), currentReplica, proposer, log.self());
         reads = new Reads(
                 new Reads.Parts(currentReplica, health, quota, readRounds), config.requestDeadline(), this::damaged);
-        leaseClock = new LeaseClock(
-                nanoTime, log.electionTimeout(), new LeaseClock.Parts(this::leasesNow, this::expire, this::checkpoint));
+        leaseClock = new LeaseExpiry(
+                nanoTime,
+                log.electionTimeout(),
+                new LeaseExpiry.Parts(this::leasesNow, this::expire, this::checkpoint));
         AuthTokens tokens = new AuthTokens(nanoTime);
         applier = new Applier(
                 currentReplica,
@@ -108,11 +110,11 @@ public final class EmbeddedStore implements Store {
                         tokens,
                         quota));
         leases = new Leases(proposer, leaseClock, currentReplica, quota, this::stillLeads, log);
-        upkeep = new Upkeep(currentReplica, proposer, log, config);
+        upkeep = new Maintenance(currentReplica, proposer, log, config);
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
-        historyCheck = new HistoryCheck(log, upkeep);
+        historyCheck = new CorruptionCheck(log, upkeep);
         log.answerWith(question -> ClusterVersion.answer(question)
                 .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))
                 .orElseGet(() -> historyCheck.answer(question)));
@@ -174,12 +176,12 @@ public final class EmbeddedStore implements Store {
     }
 
     /** The durations of the Raft log's disk syncs. */
-    public Durations logSyncs() {
+    public DurationHistogram logSyncs() {
         return log.syncs();
     }
 
     /** The durations of the database's disk commits. */
-    public Durations commits() {
+    public DurationHistogram commits() {
         return currentReplica.commits();
     }
 
@@ -238,7 +240,7 @@ public final class EmbeddedStore implements Store {
     }
 
     @Override
-    public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+    public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
         return answer(reads.read(range.at(), consistency, (at, reader, state) -> reader.range(range, at, state)));
     }
 
@@ -259,22 +261,22 @@ public final class EmbeddedStore implements Store {
         return replica.reader().isModifiedAt(key, modified, replica.newest());
     }
 
-    private static <A extends Answer> Answered<A> answer(Reads.Read<A> read) {
-        return new Answered<>(read.newest(), read.result());
+    private static <A extends OperationResult> Revisioned<A> answer(Reads.Read<A> read) {
+        return new Revisioned<>(read.newest(), read.result());
     }
 
     @Override
-    public Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
-        return transact(txn, fence, Allowance.ANYONE);
+    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
+        return transact(txn, fence, AuthCheck.ANYONE);
     }
 
     /** Runs a transaction only if users and roles have not changed since the caller was authorized. */
-    public Answered<Answer.OfTxn> txn(Operation.Txn txn, Allowance allowance) {
+    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, AuthCheck allowance) {
         return transact(txn, null, allowance);
     }
 
-    private Answered<Answer.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, Allowance allowance) {
-        if (fence == null && Writes.areNone(txn)) {
+    private Revisioned<OperationResult.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, AuthCheck allowance) {
+        if (fence == null && TxnWrites.areNone(txn)) {
             return answer(reads.read(
                     Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
         }
@@ -298,9 +300,9 @@ public final class EmbeddedStore implements Store {
                 : TxnRules.FIRST;
     }
 
-    private static Answered<Answer.OfTxn> answered(Applied applied) {
+    private static Revisioned<OperationResult.OfTxn> answered(Applied applied) {
         if (applied.outcome() instanceof Outcome.Transacted transacted) {
-            return new Answered<>(applied.revision(), transacted.answer());
+            return new Revisioned<>(applied.revision(), transacted.answer());
         }
         if (applied.outcome() instanceof Outcome.ResponseTooLarge) {
             throw new StoreException.ResponseTooLarge(
@@ -317,7 +319,7 @@ public final class EmbeddedStore implements Store {
      * @return empty if the put would have to wait; use {@link #txn} then
      * @throws StoreException if the put is rejected immediately
      */
-    public Optional<CompletableFuture<Answered<Answer.OfTxn>>> putWithoutWaiting(Operation.Put put) {
+    public Optional<CompletableFuture<Revisioned<OperationResult.OfTxn>>> putWithoutWaiting(Operation.Put put) {
         if (quota.isFull()) {
             return Optional.empty();
         }
@@ -328,21 +330,21 @@ public final class EmbeddedStore implements Store {
 
     @Override
     public void compact(Revision revision) {
-        compact(revision, Allowance.ANYONE);
+        compact(revision, AuthCheck.ANYONE);
     }
 
     /** Compacts only if users and roles have not changed since the caller was authorized. */
-    public void compact(Revision revision, Allowance allowance) {
+    public void compact(Revision revision, AuthCheck allowance) {
         proposer.propose(allowance.of(new Command.Compact(revision)), null);
     }
 
     /** Like {@link #compact}, but waits until the compacted history is deleted from disk or the deadline passes. */
     public void compactPhysically(Revision revision) {
-        compactPhysically(revision, Allowance.ANYONE);
+        compactPhysically(revision, AuthCheck.ANYONE);
     }
 
     /** Like {@link #compactPhysically(Revision)}, with an authorization check as in {@link #compact(Revision, Allowance)}. */
-    public void compactPhysically(Revision revision, Allowance allowance) {
+    public void compactPhysically(Revision revision, AuthCheck allowance) {
         compact(revision, allowance);
         sweeper.awaitIdle(config.requestDeadline());
     }
@@ -372,7 +374,7 @@ public final class EmbeddedStore implements Store {
         return clusterVersion;
     }
 
-    public Upkeep upkeep() {
+    public Maintenance upkeep() {
         return upkeep;
     }
 
@@ -389,7 +391,7 @@ public final class EmbeddedStore implements Store {
      *
      * @throws StoreException.Busy if too many reads are in progress
      */
-    public FrozenState freeze() {
+    public StateSnapshot freeze() {
         currentReplica.hold(config.requestDeadline());
         try {
             return frozen();
@@ -399,7 +401,7 @@ public final class EmbeddedStore implements Store {
         }
     }
 
-    private FrozenState frozen() {
+    private StateSnapshot frozen() {
         long deadline = System.nanoTime() + config.requestDeadline().toNanos();
         while (true) {
             health.refuseReadsIfStopped();
@@ -407,7 +409,7 @@ public final class EmbeddedStore implements Store {
             List<ClusterMember> known = members.all();
             long sizeInUseBytes = replica.sizeInUseBytes();
             try {
-                return new FrozenState(
+                return new StateSnapshot(
                         replica.fileView(config.requestDeadline()),
                         known,
                         currentReplica.scratch(),
@@ -428,7 +430,7 @@ public final class EmbeddedStore implements Store {
     @Override
     public WatchStream watch(WatchRequest request) {
         refuseUnwatchable(request);
-        return new LoneWatch(hub, request);
+        return new SingleWatch(hub, request);
     }
 
     /** Creates a group of watches that one thread reads. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The events of the newest revisions, contiguous and bounded by a memory budget. Guarded by its owner's lock. */
 final class EventRing {
     private final long budgetBytes;
-    private @Nullable Page[] pages = new @Nullable Page[256];
+    private @Nullable RevisionEvents[] pages = new @Nullable RevisionEvents[256];
 
     /** Revision of the oldest page, and how many there are. */
     private long first;
@@ -23,13 +23,13 @@ final class EventRing {
 
     /** Clears the ring. The next page is the one after the revision. */
     void restart(Revision newest) {
-        pages = new @Nullable Page[256];
+        pages = new @Nullable RevisionEvents[256];
         first = newest.value() + 1;
         count = 0;
         bytes = 0;
     }
 
-    void add(Page page) {
+    void add(RevisionEvents page) {
         if (count == pages.length) {
             grow();
         }
@@ -42,7 +42,7 @@ final class EventRing {
     }
 
     private void grow() {
-        @Nullable Page[] wider = new @Nullable Page[pages.length * 2];
+        @Nullable RevisionEvents[] wider = new @Nullable RevisionEvents[pages.length * 2];
         for (long revision = first; revision < first + count; revision++) {
             wider[(int) (revision & (wider.length - 1))] = pages[slot(revision)];
         }
@@ -51,7 +51,7 @@ final class EventRing {
 
     private void dropOldest() {
         int slot = slot(first);
-        Page oldest = pages[slot];
+        RevisionEvents oldest = pages[slot];
         bytes -= oldest == null ? 0 : oldest.bytes();
         pages[slot] = null;
         first++;
@@ -68,10 +68,10 @@ final class EventRing {
     }
 
     /** Pages from the revision on, which must be in the ring, up to a number of them. */
-    List<Page> from(long revision, int most) {
-        List<Page> found = new ArrayList<>();
+    List<RevisionEvents> from(long revision, int most) {
+        List<RevisionEvents> found = new ArrayList<>();
         for (long at = revision; at < first + count && found.size() < most; at++) {
-            Page page = pages[slot(at)];
+            RevisionEvents page = pages[slot(at)];
             if (page != null) {
                 found.add(page);
             }

@@ -22,7 +22,7 @@ public final class Leases {
     private static final int ANSWER_SECONDS = 5;
 
     private final Proposer proposer;
-    private final LeaseClock clock;
+    private final LeaseExpiry clock;
     private final CurrentReplica currentReplica;
     private final Quota quota;
     private final Predicate<Fence> stillLeads;
@@ -32,7 +32,7 @@ public final class Leases {
     /** @param stillLeads confirms with a quorum that this member was still the leader at the time of the call */
     Leases(
             Proposer proposer,
-            LeaseClock clock,
+            LeaseExpiry clock,
             CurrentReplica currentReplica,
             Quota quota,
             Predicate<Fence> stillLeads,
@@ -53,7 +53,7 @@ public final class Leases {
     }
 
     /** @return the granted TTL, which may be longer than requested */
-    public long grant(LeaseId id, long ttlSeconds, Allowance allowance) {
+    public long grant(LeaseId id, long ttlSeconds, AuthCheck allowance) {
         quota.refuseWhenFull();
         long granted = Math.max(leastSeconds, ttlSeconds);
         proposer.propose(allowance.of(new Command.LeaseGrant(id, granted)), null);
@@ -61,7 +61,7 @@ public final class Leases {
     }
 
     /** Revokes the lease and deletes its keys. */
-    public void revoke(LeaseId id, Allowance allowance) {
+    public void revoke(LeaseId id, AuthCheck allowance) {
         proposer.propose(allowance.of(new Command.LeaseRevoke(id)), null);
     }
 

@@ -19,14 +19,14 @@ final class Reads {
         A at(Revision revision, HistoryReader reader, StoredState state);
     }
 
-    record Parts(CurrentReplica currentReplica, Health health, Quota quota, ReadRounds readRounds) {}
+    record Parts(CurrentReplica currentReplica, Health health, Quota quota, ReadBarrierBatcher readRounds) {}
 
     record Read<A>(Revision newest, A result) {}
 
     private final CurrentReplica currentReplica;
     private final Health health;
     private final Quota quota;
-    private final ReadRounds readRounds;
+    private final ReadBarrierBatcher readRounds;
     private final Duration requestDeadline;
     private final Consumer<BackendException.Corrupt> onDamage;
 

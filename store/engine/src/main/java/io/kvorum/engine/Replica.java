@@ -16,7 +16,7 @@ import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Mvcc;
 import io.kvorum.mvcc.Table;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.LogPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class Replica implements AutoCloseable {
     private volatile Path folder;
     private volatile Backend backend;
     private final Consumer<BackendException.Corrupt> damaged;
-    private final Durations commits;
+    private final DurationHistogram commits;
     private volatile Mvcc mvcc;
     private volatile HistoryReader reader;
 
@@ -63,7 +63,7 @@ final class Replica implements AutoCloseable {
     private volatile LogPosition applied;
     private volatile Revision newest;
     /** Buffers concurrent writes while the file is copied for defragmentation; otherwise null. */
-    private @Nullable MissedWrites missed;
+    private @Nullable ReplayBuffer missed;
 
     private Replica(Path folder, Backend backend, Mvcc mvcc, Monitoring monitoring) {
         this.damaged = monitoring.damaged();
@@ -82,7 +82,7 @@ final class Replica implements AutoCloseable {
      * @param damaged is called when corruption is found; must not block
      * @param commits records the duration of disk commits
      */
-    record Monitoring(Consumer<BackendException.Corrupt> damaged, Durations commits) {}
+    record Monitoring(Consumer<BackendException.Corrupt> damaged, DurationHistogram commits) {}
 
     static Replica open(Path folder, Path library, EngineConfig config, Monitoring monitoring) {
         Backend backend = openBackend(folder, library, config);
@@ -103,7 +103,7 @@ final class Replica implements AutoCloseable {
     }
 
     private static Backend openBackend(Path folder, Path library, EngineConfig config) {
-        long mapBytes = mapBytes(config.quotaBytes(), DataFolder.fileBytes(folder));
+        long mapBytes = mapBytes(config.quotaBytes(), DataDirectory.fileBytes(folder));
         return Backend.open(new BackendConfig(folder, library, mapBytes, TABLES, config.maxViews()));
     }
 
@@ -238,7 +238,7 @@ final class Replica implements AutoCloseable {
      * @return the old file, which the caller must close
      */
     Backend defragment(Path fresh, Path library, EngineConfig config, Consumer<Path> chosen) {
-        MissedWrites writes = new MissedWrites();
+        ReplayBuffer writes = new ReplayBuffer();
         flush();
         onDisk(() -> missed = writes);
         try {
@@ -266,7 +266,7 @@ final class Replica implements AutoCloseable {
         }
     }
 
-    private Backend swap(Backend copy, Path fresh, MissedWrites writes, Consumer<Path> chosen) {
+    private Backend swap(Backend copy, Path fresh, ReplayBuffer writes, Consumer<Path> chosen) {
         writes.catchUp(copy);
         Backend[] old = {backend};
         onDisk(() -> {

@@ -36,7 +36,7 @@ public final class RestoredState implements AutoCloseable {
      * @param contentBytes about how much it will hold
      */
     public static RestoredState create(Path dataFolder, long contentBytes) {
-        DataFolder data = new DataFolder(dataFolder);
+        DataDirectory data = new DataDirectory(dataFolder);
         Path folder = data.open();
         long mapBytes = Math.max(LEAST_MAP_BYTES, MAP_BYTES_A_BYTE * contentBytes);
         var tables = Arrays.stream(Table.values()).map(Table::text).toList();

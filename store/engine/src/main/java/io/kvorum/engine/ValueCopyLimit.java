@@ -3,12 +3,12 @@ package io.kvorum.engine;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.util.ArrayList;
@@ -33,16 +33,18 @@ record ValueCopyLimit(Store store, long maxValueBytes) {
      * @throws StoreException.TooLarge when the transaction would copy too much
      * @throws StoreException.Busy when the keys keep changing
      */
-    Answered<Answer.OfTxn> run(Operation.Txn txn, Function<Operation.Txn, Answered<Answer.OfTxn>> propose) {
+    Revisioned<OperationResult.OfTxn> run(
+            Operation.Txn txn, Function<Operation.Txn, Revisioned<OperationResult.OfTxn>> propose) {
         Set<Key> copied = new TreeSet<>();
         addCopiedKeys(txn, copied);
         if (copied.size() * maxValueBytes <= MAX_BYTES) {
             return propose.apply(txn);
         }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Answered<Answer.OfTxn> outer = propose.apply(new Operation.Txn(measure(copied), List.of(txn), List.of()));
+            Revisioned<OperationResult.OfTxn> outer =
+                    propose.apply(new Operation.Txn(measure(copied), List.of(txn), List.of()));
             if (outer.answer().succeeded()) {
-                return new Answered<>(outer.revision(), (Answer.OfTxn)
+                return new Revisioned<>(outer.revision(), (OperationResult.OfTxn)
                         outer.answer().answers().getFirst());
             }
         }

@@ -44,10 +44,10 @@ public final class WatchGroup<T> implements Watches<T> {
     }
 
     /** An update taken from a watch or, without one, a watch that must read history itself. */
-    private record Taken<T>(WatchGroup<T>.Place place, Optional<WatchNews<T>> news) {}
+    private record Taken<T>(WatchGroup<T>.Place place, Optional<WatchUpdate<T>> news) {}
 
     /** The queue entry of one watch, which is queued at most once. */
-    private final class Place implements Inbox, OpenWatch {
+    private final class Place implements WatchSignal, OpenWatch {
         private final T reader;
         private final Watcher watcher;
         private boolean isReady;
@@ -84,13 +84,13 @@ public final class WatchGroup<T> implements Watches<T> {
             }
             Optional<Revision> overtakenBy = watcher.overtakenBy();
             if (overtakenBy.isPresent()) {
-                taken.add(new Taken<>(this, Optional.of(new WatchNews.Overtaken<>(reader, overtakenBy.get()))));
+                taken.add(new Taken<>(this, Optional.of(new WatchUpdate.Overtaken<>(reader, overtakenBy.get()))));
             } else if (watcher.isLagging()) {
                 taken.add(new Taken<>(this, Optional.empty()));
             } else {
                 watcher.take()
                         .ifPresent(batch ->
-                                taken.add(new Taken<>(this, Optional.of(new WatchNews.Happened<>(reader, batch)))));
+                                taken.add(new Taken<>(this, Optional.of(new WatchUpdate.Happened<>(reader, batch)))));
                 ringUnlessIdle();
             }
         }
@@ -102,21 +102,21 @@ public final class WatchGroup<T> implements Watches<T> {
         }
 
         /** A watch that lags goes to the end of the queue afterwards. */
-        private Optional<WatchNews<T>> readOn() {
+        private Optional<WatchUpdate<T>> readOn() {
             try {
-                return watcher.readOn().map(batch -> new WatchNews.Happened<>(reader, watcher.completed(batch)));
+                return watcher.readOn().map(batch -> new WatchUpdate.Happened<>(reader, watcher.completed(batch)));
             } catch (StoreException.Compacted e) {
-                return Optional.of(new WatchNews.Overtaken<>(reader, e.compacted()));
+                return Optional.of(new WatchUpdate.Overtaken<>(reader, e.compacted()));
             } finally {
                 locked(this::ringUnlessIdle);
             }
         }
 
-        private WatchNews<T> completed(WatchNews<T> news) {
+        private WatchUpdate<T> completed(WatchUpdate<T> news) {
             return switch (news) {
-                case WatchNews.Happened<T> happened ->
-                    new WatchNews.Happened<>(reader, watcher.completed(happened.batch()));
-                case WatchNews.Overtaken<T> overtaken -> overtaken;
+                case WatchUpdate.Happened<T> happened ->
+                    new WatchUpdate.Happened<>(reader, watcher.completed(happened.batch()));
+                case WatchUpdate.Overtaken<T> overtaken -> overtaken;
             };
         }
 
@@ -161,12 +161,12 @@ public final class WatchGroup<T> implements Watches<T> {
     }
 
     @Override
-    public Optional<WatchNews<T>> next(Duration patience) throws InterruptedException {
+    public Optional<WatchUpdate<T>> next(Duration patience) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         do {
             while (!taken.isEmpty()) {
                 Taken<T> next = taken.remove();
-                Optional<WatchNews<T>> news =
+                Optional<WatchUpdate<T>> news =
                         next.news().map(next.place()::completed).or(next.place()::readOn);
                 if (news.isPresent()) {
                     return news;

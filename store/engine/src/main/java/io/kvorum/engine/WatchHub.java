@@ -18,7 +18,7 @@ final class WatchHub {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final EventRing ring;
-    private final RangeGroups<Watcher> watchers = new RangeGroups<>();
+    private final WatcherIndex<Watcher> watchers = new WatcherIndex<>();
     private final Supplier<Replica> replica;
     private final Health health;
     private Revision newest;
@@ -31,7 +31,7 @@ final class WatchHub {
     }
 
     /** @param inbox is notified when the watch has something to read */
-    Watcher open(WatchRequest request, Inbox inbox) {
+    Watcher open(WatchRequest request, WatchSignal inbox) {
         lock.lock();
         try {
             boolean startsNow = request.start().equals(Revision.ZERO);
@@ -45,10 +45,10 @@ final class WatchHub {
     }
 
     /** Called by the applying thread once readers see the revisions. */
-    void publish(List<Page> pages) {
+    void publish(List<RevisionEvents> pages) {
         lock.lock();
         try {
-            for (Page page : pages) {
+            for (RevisionEvents page : pages) {
                 ring.add(page);
                 newest = page.revision();
                 for (Event event : page.events()) {
@@ -96,7 +96,7 @@ final class WatchHub {
     }
 
     /** Pages in memory from the revision on; empty when it is not in memory any more. */
-    Optional<List<Page>> recent(long from) {
+    Optional<List<RevisionEvents>> recent(long from) {
         lock.lock();
         try {
             return from < ring.first() ? Optional.empty() : Optional.of(ring.from(from, PAGES_AT_A_TIME));

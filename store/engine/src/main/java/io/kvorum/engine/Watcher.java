@@ -33,7 +33,7 @@ final class Watcher {
 
     private final WatchHub hub;
     private final WatchRequest request;
-    private final Inbox inbox;
+    private final WatchSignal inbox;
     private final ArrayDeque<Match> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private boolean isLagging;
@@ -50,7 +50,7 @@ final class Watcher {
     private Revision reported;
 
     /** Requires the hub's lock. */
-    Watcher(WatchHub hub, WatchRequest request, long start, Inbox inbox) {
+    Watcher(WatchHub hub, WatchRequest request, long start, WatchSignal inbox) {
         this.hub = hub;
         this.request = request;
         this.next = start;
@@ -81,7 +81,7 @@ final class Watcher {
                             : waiting.getFirst().revision().value());
         } else {
             waiting.add(new Match(revision, request.wantsPrevious() ? event : bare));
-            waitingBytes += Page.bytes(event);
+            waitingBytes += RevisionEvents.bytes(event);
             inbox.grew(1);
         }
         inbox.ring();
@@ -149,8 +149,8 @@ final class Watcher {
             }
             Event event = waiting.removeFirst().event();
             events.add(event);
-            bytes += Page.bytes(event);
-            waitingBytes -= Page.bytes(event);
+            bytes += RevisionEvents.bytes(event);
+            waitingBytes -= RevisionEvents.bytes(event);
             inbox.grew(-1);
             upTo = revision;
         }
@@ -208,15 +208,15 @@ final class Watcher {
         }
     }
 
-    private HistoryReader.Chapter matching(List<Page> pages, Revision newest) {
+    private HistoryReader.Chapter matching(List<RevisionEvents> pages, Revision newest) {
         List<Event> events = new ArrayList<>();
         Revision upTo = newest;
         long bytes = 0;
-        for (Page page : pages) {
+        for (RevisionEvents page : pages) {
             for (Event event : page.events()) {
                 if (range().contains(event.now().key())) {
                     events.add(event);
-                    bytes += Page.bytes(event);
+                    bytes += RevisionEvents.bytes(event);
                 }
             }
             upTo = page.revision();

@@ -27,12 +27,12 @@ class AccountsTest {
     @TempDir
     Path folder;
 
-    private StoreScript script;
+    private TestStore script;
     private Accounts accounts;
 
     @BeforeEach
     void open() {
-        script = StoreScript.in(folder);
+        script = TestStore.in(folder);
         accounts = script.store().accounts();
     }
 
@@ -86,16 +86,16 @@ class AccountsTest {
         script.put("a", "1");
         script.put("a", "2");
         enableWithRoot(accounts.hashed("secret"));
-        Allowance before = new Allowance(accounts.state().revision());
+        AuthCheck before = new AuthCheck(accounts.state().revision());
         change(new AuthChange.AddRole("r"), before);
         Alarm alarm = new Alarm(9, Alarm.Kind.NO_SPACE);
-        Upkeep upkeep = script.store().upkeep();
+        Maintenance upkeep = script.store().upkeep();
 
         refuses(() -> script.store().compact(new Revision(2), before), AuthProblem.OLD_REVISION);
         refuses(() -> upkeep.raise(alarm, before), AuthProblem.OLD_REVISION);
         assertThat(upkeep.alarms()).isEmpty();
 
-        Allowance now = new Allowance(accounts.state().revision());
+        AuthCheck now = new AuthCheck(accounts.state().revision());
         script.store().compactPhysically(new Revision(2), now);
         upkeep.raise(alarm, now);
         refuses(() -> upkeep.end(alarm, before), AuthProblem.OLD_REVISION);
@@ -116,10 +116,10 @@ class AccountsTest {
     }
 
     private void change(AuthChange change) {
-        change(change, Allowance.ANYONE);
+        change(change, AuthCheck.ANYONE);
     }
 
-    private void change(AuthChange change, Allowance allowance) {
+    private void change(AuthChange change, AuthCheck allowance) {
         accounts.change(change, allowance);
     }
 

@@ -69,7 +69,7 @@ class ClusterVersionTest {
 
     @Test
     void firstReleaseTreatsTheVersionQueryAsAFutureRevision() {
-        try (StoreScript script = StoreScript.in(directory)) {
+        try (TestStore script = TestStore.in(directory)) {
             assertThatThrownBy(() -> ClusterVersion.ask(question -> {
                         script.store().upkeep().hashHistory(new Revision(new ByteReader(question).number()));
                         return Bytes.EMPTY;
@@ -81,12 +81,12 @@ class ClusterVersionTest {
     @Test
     void entriesHaveChecksumsFromTheRaiseOnAndTheVersionSurvivesARestart() {
         var log = new SimulatedLog(1);
-        try (StoreScript script = StoreScript.on(EngineConfig.in(directory), log)) {
+        try (TestStore script = TestStore.on(EngineConfig.in(directory), log)) {
             script.put("a", "1");
             script.store().clusterVersion().update();
             script.put("a", "2");
         }
-        try (StoreScript script = StoreScript.on(EngineConfig.in(directory), log)) {
+        try (TestStore script = TestStore.on(EngineConfig.in(directory), log)) {
             script.store().clusterVersion().update();
             script.put("a", "3");
         }
@@ -123,6 +123,6 @@ class ClusterVersionTest {
             });
             replica.get().flush();
         }
-        assertThatThrownBy(() -> StoreScript.in(directory)).hasMessageContaining("upgrade this server");
+        assertThatThrownBy(() -> TestStore.in(directory)).hasMessageContaining("upgrade this server");
     }
 }

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Proposal;
-import io.kvorum.store.Answered;
 import io.kvorum.store.Fence;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;
 import io.kvorum.store.testing.StoreCalls;
@@ -39,7 +39,7 @@ class CommitTest {
 
     @Test
     void writeReturnsOnlyAfterCommit() throws Exception {
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             log.hold();
             List<Future<Revision>> writes = new ArrayList<>();
@@ -64,7 +64,7 @@ class CommitTest {
 
     @Test
     void eachProposalFailureHasADistinctException() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             assertRefusal(script, new Proposal.Refusal.Busy(), StoreException.Busy.class);
             assertRefusal(script, new Proposal.Refusal.NoLeader(), StoreException.NoQuorum.class);
             assertRefusal(script, new Proposal.Refusal.Unknown("moved"), StoreException.OutcomeUnknown.class);
@@ -73,7 +73,7 @@ class CommitTest {
         }
     }
 
-    private void assertRefusal(StoreScript script, Proposal.Refusal refusal, Class<? extends StoreException> expected) {
+    private void assertRefusal(TestStore script, Proposal.Refusal refusal, Class<? extends StoreException> expected) {
         log.refuse(refusal);
         assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(expected);
     }
@@ -81,7 +81,7 @@ class CommitTest {
     @Test
     void aWriteThatIsNotAppliedInTimeTimesOut() {
         EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMillis(50));
-        try (StoreScript script = StoreScript.on(config, log)) {
+        try (TestStore script = TestStore.on(config, log)) {
             log.hold();
 
             assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(StoreException.TimedOut.class);
@@ -90,9 +90,9 @@ class CommitTest {
 
     @Test
     void asyncPutCompletesAfterCommit() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             log.hold();
-            CompletableFuture<Answered<Answer.OfTxn>> put = begin(script);
+            CompletableFuture<Revisioned<OperationResult.OfTxn>> put = begin(script);
             assertThat(put).isNotDone();
 
             log.release();
@@ -106,7 +106,7 @@ class CommitTest {
     @Test
     void asyncPutFailsLikeABlockingPut() {
         EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMillis(50));
-        try (StoreScript script = StoreScript.on(config, log)) {
+        try (TestStore script = TestStore.on(config, log)) {
             log.refuse(new Proposal.Refusal.NoLeader());
             assertThat(begin(script))
                     .failsWithin(Duration.ofSeconds(10))
@@ -122,14 +122,14 @@ class CommitTest {
         }
     }
 
-    private static CompletableFuture<Answered<Answer.OfTxn>> begin(StoreScript script) {
+    private static CompletableFuture<Revisioned<OperationResult.OfTxn>> begin(TestStore script) {
         Operation.Put put = new Operation.Put(Key.of("a"), Bytes.utf8("1"));
         return script.store().putWithoutWaiting(put).orElseThrow();
     }
 
     @Test
     void withoutQuorumOnlySerializableReadsSucceed() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             script.put("a", "1");
             log.loseQuorum();
 
@@ -146,7 +146,7 @@ class CommitTest {
 
     @Test
     void aFenceHoldsForTheTermTheEntryIsCommittedIn() throws Exception {
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             script.put("a", "1", new Fence(1));
             log.hold();
@@ -163,7 +163,7 @@ class CommitTest {
 
     @Test
     void listenersReceiveEveryLeadershipChangeInOrder() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             List<String> heard = new CopyOnWriteArrayList<>();
             script.store().onLeadership(fence -> heard.add(String.valueOf(fence)));
             log.loseQuorum();
@@ -176,7 +176,7 @@ class CommitTest {
 
     @Test
     void manyReadersShareOneBarrier() throws Exception {
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             script.put("a", "1");
             int before = log.barriers();
@@ -195,7 +195,7 @@ class CommitTest {
 
     @Test
     void entriesThatAreInTheStateAlreadyDoNotHappenTwice() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             script.put("a", "1");
             script.put("a", "2");
             log.repeat(2);
@@ -207,12 +207,12 @@ class CommitTest {
 
     @Test
     void anEmptyStoreReplaysTheLogToTheSameState() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             for (int i = 0; i < 100; i++) {
                 script.put("k" + i % 7, "v" + i);
             }
         }
-        try (StoreScript script = open("b")) {
+        try (TestStore script = open("b")) {
             assertThat(script.store().status().revision()).isEqualTo(new Revision(101));
             assertThat(script.get("k1")).contains("v99");
             assertThat(script.get("k0", new Revision(2))).contains("v0");
@@ -221,7 +221,7 @@ class CommitTest {
 
     @Test
     void anEntryOfAnUnknownFormatStopsTheStoreInsteadOfForkingHistory() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             script.put("a", "1");
             assertThatThrownBy(() -> log.propose(new ForeignEntry())).isInstanceOf(IllegalArgumentException.class);
 
@@ -247,7 +247,7 @@ class CommitTest {
     void snapshotReplacesTheStateAndWatchesContinue() throws Exception {
         Path snapshot = Files.createDirectory(folder.resolve("snapshot"));
         LogPosition saved;
-        try (StoreScript source = open("a")) {
+        try (TestStore source = open("a")) {
             source.put("a/1", "x");
             source.put("b/1", "x");
             source.put("a/1", "y");
@@ -257,7 +257,7 @@ class CommitTest {
         assertThat(saved).isEqualTo(new LogPosition(1, 3));
 
         SimulatedLog emptyLog = new SimulatedLog(1);
-        try (StoreScript behind = StoreScript.on(EngineConfig.in(folder.resolve("b")), emptyLog);
+        try (TestStore behind = TestStore.on(EngineConfig.in(folder.resolve("b")), emptyLog);
                 WatchStream watch = behind.watch("a/", 2)) {
             assertThat(watch.next(Duration.ofMillis(1))).isEmpty();
             emptyLog.loadSnapshot(snapshot);
@@ -266,13 +266,13 @@ class CommitTest {
             assertThat(behind.keys("a")).containsExactly("a/1");
             assertThat(behind.store().memberStatus().appliedIndex()).isEqualTo(3);
         }
-        try (StoreScript again = StoreScript.on(EngineConfig.in(folder.resolve("b")), new SimulatedLog(1))) {
+        try (TestStore again = TestStore.on(EngineConfig.in(folder.resolve("b")), new SimulatedLog(1))) {
             assertThat(again.keys("a")).containsExactly("a/1");
         }
     }
 
-    private StoreScript open(String name) {
-        return StoreScript.on(EngineConfig.in(folder.resolve(name)), log);
+    private TestStore open(String name) {
+        return TestStore.on(EngineConfig.in(folder.resolve(name)), log);
     }
 
     static void await(BooleanSupplier condition) {

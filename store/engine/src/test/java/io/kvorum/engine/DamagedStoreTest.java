@@ -26,7 +26,7 @@ class DamagedStoreTest {
 
     @Test
     void memberThatReadsCorruptDataStopsAndReportsTheRemedy() throws IOException {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             script.put("damaged", VALUE);
             script.put("whole", "another");
             script.store().upkeep().hashEverything(); // flushes everything
@@ -44,12 +44,12 @@ class DamagedStoreTest {
 
     @Test
     void aDamagedFileIsFoundAtTheStart() throws IOException {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             script.put("damaged", VALUE);
         }
         flip(VALUE);
 
-        assertThatThrownBy(() -> StoreScript.in(folder))
+        assertThatThrownBy(() -> TestStore.in(folder))
                 .isInstanceOf(BackendException.Corrupt.class)
                 .hasMessageContaining("join");
     }
@@ -57,7 +57,7 @@ class DamagedStoreTest {
     @Test
     void scrubberFindsCorruptionInUnreadData() throws IOException {
         EngineConfig config = EngineConfig.in(folder);
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             for (int i = 0; i < 100; i++) {
                 script.put("key-" + i, "x".repeat(30_000));
             }
@@ -88,7 +88,7 @@ class DamagedStoreTest {
         Path copy = Files.createDirectories(folder.resolve("copy"));
         try (EmbeddedStore store =
                 EmbeddedStore.open(EngineConfig.in(folder.resolve("db")), log, InstantSource.system())) {
-            StoreScript script = StoreScript.of(store);
+            TestStore script = TestStore.of(store);
             script.put("damaged", VALUE);
             script.put("whole", "another");
             store.upkeep().hashEverything();

@@ -74,7 +74,7 @@ class DiskFullTest {
             Path ballast = folder.resolve("ballast");
             Files.write(ballast, new byte[144 << 20]);
             int acknowledged;
-            try (StoreScript script = StoreScript.in(folder.resolve("db"))) {
+            try (TestStore script = TestStore.in(folder.resolve("db"))) {
                 acknowledged = writeUntilRefused(script);
                 assertThat(script.keys("k")).hasSizeGreaterThanOrEqualTo(acknowledged);
                 assertThat(refusal(script))
@@ -86,14 +86,14 @@ class DiskFullTest {
                 CommitTest.await(() -> refusal(script) == null);
                 script.put("after", "all");
             }
-            try (StoreScript script = StoreScript.in(folder.resolve("db"))) {
+            try (TestStore script = TestStore.in(folder.resolve("db"))) {
                 assertThat(script.get("after")).contains("all");
                 assertThat(script.keys("k")).hasSizeGreaterThanOrEqualTo(acknowledged);
             }
             System.exit(0);
         }
 
-        private static int writeUntilRefused(StoreScript script) {
+        private static int writeUntilRefused(TestStore script) {
             for (int i = 0; i < 1000; i++) {
                 try {
                     script.put("k" + i, "x".repeat(50_000));
@@ -104,7 +104,7 @@ class DiskFullTest {
             throw new AssertionError("the disk never filled");
         }
 
-        private static @Nullable StoreException refusal(StoreScript script) {
+        private static @Nullable StoreException refusal(TestStore script) {
             try {
                 script.put("probe", "x");
                 return null;
@@ -122,14 +122,14 @@ class DiskFullTest {
             Path disk = Path.of(arguments[0]);
             Path snapshot = Files.createDirectory(disk.resolveSibling("snapshot"));
             SimulatedLog log = new SimulatedLog(1);
-            try (StoreScript leader = StoreScript.on(EngineConfig.in(disk.resolveSibling("leader")), log)) {
+            try (TestStore leader = TestStore.on(EngineConfig.in(disk.resolveSibling("leader")), log)) {
                 for (int i = 0; i < 1000; i++) {
                     leader.put("k" + i, "x".repeat(50_000));
                 }
                 log.saveSnapshot(snapshot);
             }
             SimulatedLog emptyLog = new SimulatedLog(1);
-            try (StoreScript script = StoreScript.on(EngineConfig.in(disk.resolve("db")), emptyLog)) {
+            try (TestStore script = TestStore.on(EngineConfig.in(disk.resolve("db")), emptyLog)) {
                 Path ballast = Files.write(disk.resolve("ballast"), new byte[130 << 20]);
                 Thread loading = Thread.ofPlatform().start(() -> emptyLog.loadSnapshot(snapshot));
                 CommitTest.await(() -> script.store().trouble().isPresent());

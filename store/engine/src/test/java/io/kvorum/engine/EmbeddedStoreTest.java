@@ -20,7 +20,7 @@ class EmbeddedStoreTest {
 
     @Test
     void aWriteOverTheLimitIsTooLarge() {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             assertThatThrownBy(() -> script.put("a", "x".repeat(2_000_000)))
                     .isInstanceOf(StoreException.TooLarge.class);
         }
@@ -28,7 +28,7 @@ class EmbeddedStoreTest {
 
     @Test
     void fullStoreAcceptsOnlyDeletesAndCompactionAndRecovers() {
-        try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withQuotaBytes(2_000_000))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(folder).withQuotaBytes(2_000_000))) {
             int written = fill(script);
 
             for (int i = 0; i < written; i++) {
@@ -43,7 +43,7 @@ class EmbeddedStoreTest {
         }
     }
 
-    private static int fill(StoreScript script) {
+    private static int fill(TestStore script) {
         int written = 0;
         try {
             for (; written < 100; written++) {
@@ -55,7 +55,7 @@ class EmbeddedStoreTest {
         throw new AssertionError("never full");
     }
 
-    private static void awaitNotFull(StoreScript script) {
+    private static void awaitNotFull(TestStore script) {
         long deadline = System.nanoTime() + StoreCalls.PATIENCE.toNanos();
         while (script.store().memberStatus().sizeInUseBytes() > 1_000_000) {
             assertThat(System.nanoTime()).isLessThan(deadline);
@@ -65,7 +65,7 @@ class EmbeddedStoreTest {
 
     @Test
     void idleWatchReceivesProgress() throws Exception {
-        try (StoreScript script = StoreScript.in(folder);
+        try (TestStore script = TestStore.in(folder);
                 WatchStream watch = script.watch("a", 0)) {
             assertThat(watch.next(Duration.ofMillis(1))).isEmpty();
             script.put("b", "1");

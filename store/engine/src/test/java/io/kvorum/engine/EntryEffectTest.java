@@ -7,10 +7,10 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.testing.SingleMemberLog;
@@ -67,9 +67,9 @@ class EntryEffectTest implements StoreCalls {
 
     @Test
     void copyOfManySmallValuesReturnsTheResponseOfTheOriginalRequest() {
-        Answered<Answer.OfTxn> answered = store.txn(fillAndCopy(100, "v"));
+        Revisioned<OperationResult.OfTxn> answered = store.txn(fillAndCopy(100, "v"));
 
-        assertThat(answered.answer().answers()).hasSize(100).hasOnlyElementsOfType(Answer.OfPut.class);
+        assertThat(answered.answer().answers()).hasSize(100).hasOnlyElementsOfType(OperationResult.OfPut.class);
         assertThat(get("k99")).contains("v");
     }
 

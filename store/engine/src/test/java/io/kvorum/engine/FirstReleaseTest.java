@@ -32,13 +32,13 @@ class FirstReleaseTest {
 
     public static void main(String[] arguments) throws IOException {
         Path folder = Path.of(arguments[0]);
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             script.put("a", "1");
             script.put("a", "2");
             script.put("gone", "1");
             script.delete("gone");
             script.put("large", LARGE);
-            script.store().leases().grant(LEASE, 3_000_000_000L, Allowance.ANYONE);
+            script.store().leases().grant(LEASE, 3_000_000_000L, AuthCheck.ANYONE);
             script.store()
                     .txn(StoreCalls.txn(
                             new Operation.Put(Key.of("leased"), Bytes.utf8("1"), LEASE, false, false, false)));
@@ -53,7 +53,7 @@ class FirstReleaseTest {
                     new AuthChange.AddUser(AuthState.ROOT, accounts.hashed("secret"), true),
                     new AuthChange.GrantRole(AuthState.ROOT, AuthState.ROOT),
                     new AuthChange.Enable())) {
-                accounts.change(change, Allowance.ANYONE);
+                accounts.change(change, AuthCheck.ANYONE);
             }
         }
     }
@@ -66,7 +66,7 @@ class FirstReleaseTest {
         Files.writeString(folder.resolve("state/current"), "1\n");
         Files.copy(stored, state.resolve("data.mdb"));
 
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             assertThat(script.store().status().revision()).isEqualTo(new Revision(7));
             assertThat(script.store().status().compacted()).isEqualTo(new Revision(3));
             assertThat(script.keys("l")).containsExactly("large", "leased");

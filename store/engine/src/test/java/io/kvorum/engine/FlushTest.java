@@ -83,14 +83,14 @@ class FlushTest {
         }
     }
 
-    private StoreScript open(String name) {
-        return StoreScript.of(EmbeddedStore.open(
+    private TestStore open(String name) {
+        return TestStore.of(EmbeddedStore.open(
                 EngineConfig.in(folder.resolve(name)), log, InstantSource.system(), () -> 0L, flushes));
     }
 
     @Test
     void aWriteIsReadAndWatchedBeforeItIsInTheFile() throws Exception {
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 WatchStream watch = script.watch("k", 2)) {
             script.put("k", "1");
             script.put("k", "2");
@@ -113,7 +113,7 @@ class FlushTest {
     @Test
     void muchThatWaitsIsWrittenWithoutMoreWaiting() throws Exception {
         String large = "v".repeat(1 << 20);
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             for (int i = 0; i < 3; i++) {
                 script.put("k" + i, large);
             }
@@ -135,7 +135,7 @@ class FlushTest {
         Random random = new Random(11);
         List<String> before = List.of();
         int hash = 0;
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             for (int i = 0; i < 400; i++) {
                 act(script, random, i);
                 if (random.nextInt(20) == 0) {
@@ -148,17 +148,17 @@ class FlushTest {
             before = state(script);
             hash = script.store().upkeep().hashHistory(Revision.ZERO).hash();
         }
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             assertThat(state(script)).isEqualTo(before);
             assertThat(script.store().upkeep().hashHistory(Revision.ZERO).hash())
                     .isEqualTo(hash);
         }
     }
 
-    private static void act(StoreScript script, Random random, int i) {
+    private static void act(TestStore script, Random random, int i) {
         switch (random.nextInt(10)) {
             case 0 -> script.delete("k" + random.nextInt(10));
-            case 1 -> script.store().leases().grant(new LeaseId(1000 + i), 100, Allowance.ANYONE);
+            case 1 -> script.store().leases().grant(new LeaseId(1000 + i), 100, AuthCheck.ANYONE);
             case 2 -> {
                 long to = script.store().revision().value() - random.nextInt(5);
                 if (to > script.store().status().compacted().value() && random.nextInt(4) == 0) {
@@ -186,15 +186,15 @@ class FlushTest {
         return target;
     }
 
-    private void check(StoreScript original, Path copy) {
+    private void check(TestStore original, Path copy) {
         SimulatedLog again = log.copy();
-        try (StoreScript script = StoreScript.of(
+        try (TestStore script = TestStore.of(
                 EmbeddedStore.open(EngineConfig.in(copy), again, InstantSource.system(), () -> 0L, new ByHand()))) {
             assertThat(state(script)).isEqualTo(state(original));
         }
     }
 
-    private static List<String> state(StoreScript script) {
+    private static List<String> state(TestStore script) {
         List<String> state = new ArrayList<>();
         script.keys("k").forEach(key -> state.add(key + "=" + script.get(key)));
         state.add(script.store().status().revision() + " "
@@ -205,7 +205,7 @@ class FlushTest {
 
     @Test
     void readersSeeTheSameThroughAllFlushes() throws Exception {
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> readers = new ArrayList<>();
             script.put("k", "0");
@@ -235,9 +235,9 @@ class FlushTest {
 
     @Test
     void persistReturnsTheFlushedPosition() {
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             script.put("k", "1");
-            script.store().leases().grant(new LeaseId(5), 100, Allowance.ANYONE);
+            script.store().leases().grant(new LeaseId(5), 100, AuthCheck.ANYONE);
 
             assertThat(log.applied().index()).isZero();
             assertThat(log.persist().index()).isEqualTo(2);
@@ -247,7 +247,7 @@ class FlushTest {
 
     @Test
     void waitingReaderFailsImmediatelyWhenTheStoreStops() throws Exception {
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             log.promise(1_000);
             Future<?> read = callers.submit(() -> script.get("k"));
@@ -262,7 +262,7 @@ class FlushTest {
     @Test
     void waiterIsNotifiedImmediatelyWhenASnapshotCoversItsEntry() throws Exception {
         Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
-        try (StoreScript script = open("a");
+        try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             script.put("k", "1");
             log.saveSnapshot(snapshot);
@@ -280,7 +280,7 @@ class FlushTest {
     @Test
     void onlyHeartbeatsStayOutOfTheFileForLong() throws Exception {
         String lease = "/registry/leases/kube-node-lease/h1";
-        try (StoreScript script = open("a")) {
+        try (TestStore script = open("a")) {
             script.put(lease, "1");
             script.put("a", "1");
             flushes.run();

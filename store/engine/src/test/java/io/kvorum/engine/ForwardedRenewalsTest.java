@@ -35,7 +35,7 @@ class ForwardedRenewalsTest {
             Leases leases = leader.leases();
             ForwardedRenewals follower = follower(question ->
                     ForwardedRenewals.answer(question, leases::renewInMemory).orElseThrow());
-            leases.grant(LEASE, 60, Allowance.ANYONE);
+            leases.grant(LEASE, 60, AuthCheck.ANYONE);
             nanos.addAndGet(Duration.ofSeconds(40).toNanos());
 
             CommitTest.await(() -> follower.renewAtLeader(LEASE));

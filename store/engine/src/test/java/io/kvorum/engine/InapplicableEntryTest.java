@@ -3,7 +3,7 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.store.StoreException;
@@ -29,7 +29,7 @@ class InapplicableEntryTest {
 
     @Test
     void entryThatNoMemberCanApplyIsRejectedAndTheStoreContinues() {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             script.put("a", "1");
             assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
                     .isInstanceOf(StoreException.Invalid.class)
@@ -45,7 +45,7 @@ class InapplicableEntryTest {
     @Test
     void whatIsAppliedTogetherWithSuchAnEntryHappensOnce() throws Exception {
         SimulatedLog log = new SimulatedLog(7);
-        try (StoreScript script = StoreScript.on(EngineConfig.in(folder), log);
+        try (TestStore script = TestStore.on(EngineConfig.in(folder), log);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             log.hold();
             List<Future<?>> calls = new ArrayList<>();
@@ -83,22 +83,22 @@ class InapplicableEntryTest {
     @Test
     void logWithSuchAnEntryIsReplayedAtStartup() throws IOException {
         Revision reached;
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             script.put("a", "1");
             assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
                     .isInstanceOf(StoreException.Invalid.class);
             reached = script.put("b", "1");
         }
-        Folders.delete(folder.resolve("db"));
+        Directories.delete(folder.resolve("db"));
 
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             assertThat(script.store().status().revision()).isEqualTo(reached);
             assertThat(script.get("b")).contains("1");
             assertThat(script.put("a", "2").value()).isEqualTo(reached.value() + 1);
         }
     }
 
-    private StoreScript open() {
-        return StoreScript.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")));
+    private TestStore open() {
+        return TestStore.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")));
     }
 }

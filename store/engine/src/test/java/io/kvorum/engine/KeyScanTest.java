@@ -3,11 +3,11 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.model.KeyRange;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.KeyScan;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.testing.ForwardingStore;
@@ -60,7 +60,7 @@ class KeyScanTest implements StoreCalls {
         }
 
         @Override
-        public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+        public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
             reads.add(consistency);
             if (isBehind && consistency == Consistency.SERIALIZABLE) {
                 throw new StoreException.FutureRevision(range.at(), range.at());

@@ -12,7 +12,7 @@ class KillTest extends KillConformance {
     }
 
     private static Store opened(Path folder) {
-        return StoreScript.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")))
+        return TestStore.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")))
                 .store();
     }
 

@@ -63,7 +63,7 @@ class LeasesTest {
 
     @Test
     void expiredLeaseDeletesItsKeys() {
-        store.leases().grant(LEASE, 30, Allowance.ANYONE);
+        store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
         put("a");
         assertThat(store.leases().state(LEASE).keys()).containsExactly(Key.of("a"));
 
@@ -76,7 +76,7 @@ class LeasesTest {
 
     @Test
     void aRenewedLeaseHasItsWholeTimeAgain() {
-        store.leases().grant(LEASE, 30, Allowance.ANYONE);
+        store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
         pass(Duration.ofSeconds(25));
         assertThat(store.leases().keepAlive(LEASE)).isEqualTo(30);
         assertThat(store.leases().state(LEASE).remainingSeconds()).isEqualTo(30);
@@ -89,13 +89,13 @@ class LeasesTest {
         store = EmbeddedStore.open(
                 EngineConfig.in(folder), electing(Duration.ofSeconds(5)), InstantSource.system(), time::get);
 
-        assertThat(store.leases().grant(LEASE, 1, Allowance.ANYONE)).isEqualTo(8);
-        assertThat(store.leases().grant(new LeaseId(8), 9, Allowance.ANYONE)).isEqualTo(9);
+        assertThat(store.leases().grant(LEASE, 1, AuthCheck.ANYONE)).isEqualTo(8);
+        assertThat(store.leases().grant(new LeaseId(8), 9, AuthCheck.ANYONE)).isEqualTo(9);
     }
 
     @Test
     void aNewLeaderNeverShortensALease() {
-        store.leases().grant(LEASE, 30, Allowance.ANYONE);
+        store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
         pass(Duration.ofSeconds(25));
 
         store.close();
@@ -107,7 +107,7 @@ class LeasesTest {
 
     @Test
     void longLeaseIsCheckpointedSoThatANewLeaderDoesNotRestartIt() {
-        store.leases().grant(LEASE, 3600, Allowance.ANYONE);
+        store.leases().grant(LEASE, 3600, AuthCheck.ANYONE);
         pass(Duration.ofSeconds(1000));
         await(() -> store.leases().state(LEASE).remainingSeconds() == 2600 && checkpointed() == 2600);
 
@@ -127,7 +127,7 @@ class LeasesTest {
     void whatIsNotThereIsNotFound() {
         assertThatThrownBy(() -> store.leases().keepAlive(LEASE)).isInstanceOf(StoreException.LeaseNotFound.class);
         assertThatThrownBy(() -> store.leases().state(LEASE)).isInstanceOf(StoreException.LeaseNotFound.class);
-        assertThatThrownBy(() -> store.leases().revoke(LEASE, Allowance.ANYONE))
+        assertThatThrownBy(() -> store.leases().revoke(LEASE, AuthCheck.ANYONE))
                 .isInstanceOf(StoreException.LeaseNotFound.class);
     }
 
@@ -135,7 +135,7 @@ class LeasesTest {
     void deposedLeaderThatHasNotNoticedRenewsThroughTheLog() {
         store.close();
         store = EmbeddedStore.open(EngineConfig.in(folder), losingItsLead(), InstantSource.system(), time::get);
-        store.leases().grant(LEASE, 30, Allowance.ANYONE);
+        store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
         await(() -> store.leases().state(LEASE).remainingSeconds() >= 30);
 
         assertThat(store.leases().keepAlive(LEASE)).isEqualTo(30);

@@ -3,7 +3,7 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.AuthChange;
 import io.kvorum.mvcc.Permission;
@@ -23,7 +23,7 @@ class LongNamesTest {
 
     @Test
     void usersAndRolesWithLongNamesOutliveARestart() {
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             for (String name : new String[] {LONGEST_KEY, LONGER, LONGEST}) {
                 change(script, new AuthChange.AddRole(name));
                 change(script, new AuthChange.AddUser(name, AuthChange.Secret.NONE, false));
@@ -37,7 +37,7 @@ class LongNamesTest {
             script.store().upkeep().hashEverything(); // flushes everything
             script.put("a", "1");
         }
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             assertThat(script.get("a")).contains("1");
             assertThat(script.store().accounts().state().users()).containsOnlyKeys(LONGEST_KEY, LONGER, LONGEST);
             assertThat(script.store().accounts().state().roles()).containsOnlyKeys(LONGEST_KEY, LONGER);
@@ -46,12 +46,12 @@ class LongNamesTest {
 
     @Test
     void logWithLongNamesIsReplayedAtStartup() throws IOException {
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             change(script, new AuthChange.AddRole(LONGER));
         }
-        Folders.delete(folder.resolve("db"));
+        Directories.delete(folder.resolve("db"));
 
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             script.store().upkeep().hashEverything();
             script.put("a", "1");
             assertThat(script.store().accounts().state().roles()).containsOnlyKeys(LONGER);
@@ -60,17 +60,17 @@ class LongNamesTest {
 
     @Test
     void nameTooLongForASnapshotIsRejected() {
-        try (StoreScript script = open()) {
+        try (TestStore script = open()) {
             assertThatThrownBy(() -> change(script, new AuthChange.AddRole(LONGEST + "n")))
                     .hasMessageContaining("NAME_TOO_LONG");
         }
     }
 
-    private StoreScript open() {
-        return StoreScript.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")));
+    private TestStore open() {
+        return TestStore.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")));
     }
 
-    private static void change(StoreScript script, AuthChange change) {
-        script.store().accounts().change(change, Allowance.ANYONE);
+    private static void change(TestStore script, AuthChange change) {
+        script.store().accounts().change(change, AuthCheck.ANYONE);
     }
 }

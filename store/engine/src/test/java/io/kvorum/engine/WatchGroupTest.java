@@ -46,7 +46,7 @@ class WatchGroupTest {
         private final Map<String, Revision> told = new TreeMap<>();
         private final Map<String, Revision> overtaken = new TreeMap<>();
 
-        Reader(StoreScript script) {
+        Reader(TestStore script) {
             this.group = script.store().watches();
         }
 
@@ -58,14 +58,14 @@ class WatchGroupTest {
 
         /** Returns true if there was an update. */
         boolean read(Duration patience) throws InterruptedException {
-            Optional<WatchNews<String>> news = group.next(patience);
+            Optional<WatchUpdate<String>> news = group.next(patience);
             news.ifPresent(this::note);
             return news.isPresent();
         }
 
-        private void note(WatchNews<String> news) {
+        private void note(WatchUpdate<String> news) {
             switch (news) {
-                case WatchNews.Happened<String>(String name, WatchBatch batch) -> {
+                case WatchUpdate.Happened<String>(String name, WatchBatch batch) -> {
                     Revision before = told.getOrDefault(name, Revision.ZERO);
                     assertThat(batch.upTo()).isGreaterThanOrEqualTo(before);
                     for (Event event : batch.events()) {
@@ -74,7 +74,7 @@ class WatchGroupTest {
                     }
                     told.put(name, batch.upTo());
                 }
-                case WatchNews.Overtaken<String>(String name, Revision compacted) -> overtaken.put(name, compacted);
+                case WatchUpdate.Overtaken<String>(String name, Revision compacted) -> overtaken.put(name, compacted);
             }
         }
 
@@ -93,7 +93,7 @@ class WatchGroupTest {
 
     @Test
     void eachWatchReceivesItsOwnRangeWithItsOptions() throws Exception {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             Reader reader = new Reader(script);
             reader.open("all", "k", 0);
             reader.open("previous", "k1", 0);
@@ -112,7 +112,7 @@ class WatchGroupTest {
 
     @Test
     void aWatchThatReadsALongHistoryDoesNotKeepTheOthersWaiting() throws Exception {
-        try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
             String value = "x".repeat(400_000);
             for (int i = 0; i < 30; i++) {
                 script.put("k" + i, value);
@@ -130,7 +130,7 @@ class WatchGroupTest {
 
     @Test
     void whatDoesNotFitIntoMemoryIsReadFromTheHistoryInstead() throws Exception {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             Reader reader = new Reader(script);
             int watches = 500;
             int changes = 250;
@@ -150,7 +150,7 @@ class WatchGroupTest {
 
     @Test
     void compactedWatchIsReportedAndTheOthersContinue() throws Exception {
-        try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
             Reader reader = new Reader(script);
             reader.open("behind", "k", 0);
             reader.open("idle", "n", 0);
@@ -168,7 +168,7 @@ class WatchGroupTest {
 
     @Test
     void progressRequestReturnsTheWatchRevision() throws Exception {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             Reader reader = new Reader(script);
             OpenWatch watch = reader.open("quiet", "k", 0);
             Revision newest = script.put("other", "1");
@@ -182,7 +182,7 @@ class WatchGroupTest {
 
     @Test
     void closedWatchDeliversNothing() throws Exception {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             Reader reader = new Reader(script);
             reader.open("closed", "k", 0).close();
             reader.open("open", "k", 0);
@@ -195,7 +195,7 @@ class WatchGroupTest {
 
     @Test
     void closingTheStoreOrTheGroupWakesItsReader() throws Exception {
-        StoreScript script = StoreScript.in(folder);
+        TestStore script = TestStore.in(folder);
         WatchGroup<String> watches = script.store().watches();
         WatchGroup<String> closed = script.store().watches();
         watches.open(new WatchRequest(KeyRange.all(), Revision.ZERO, false), "one");
@@ -217,7 +217,7 @@ class WatchGroupTest {
     void everyWatchSeesEveryEventOfItsRangeOnceAndInOrder(long seed) throws Exception {
         Random random = new Random(seed);
         EngineConfig config = EngineConfig.in(folder).withHistoryBytes(LITTLE);
-        try (StoreScript script = StoreScript.with(config);
+        try (TestStore script = TestStore.with(config);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Reader reader = new Reader(script);
             for (int i = 0; i < 40; i++) {
@@ -246,7 +246,7 @@ class WatchGroupTest {
         }
     }
 
-    private static void write(StoreScript script, int count, Random random) {
+    private static void write(TestStore script, int count, Random random) {
         for (int i = 0; i < count; i++) {
             String key = "k%d/%d".formatted(i % 4, random.nextInt(20));
             if (random.nextInt(5) == 0) {
@@ -257,7 +257,7 @@ class WatchGroupTest {
         }
     }
 
-    private static List<String> history(StoreScript script, String prefix) throws InterruptedException {
+    private static List<String> history(TestStore script, String prefix) throws InterruptedException {
         Reader alone = new Reader(script);
         alone.open("alone", prefix, 2);
         alone.readUntil(() ->

@@ -26,7 +26,7 @@ class WatchTest {
 
     @Test
     void watchOfAFutureRevisionReportsNoProgressUntilTheReplicaReachesIt() throws Exception {
-        try (StoreScript script = StoreScript.in(folder);
+        try (TestStore script = TestStore.in(folder);
                 WatchStream watch = script.watch("k", 4)) {
             watch.requestProgress();
             assertThat(watch.next(Duration.ZERO)).isEmpty();
@@ -39,7 +39,7 @@ class WatchTest {
 
     @Test
     void aWatcherThatFellOutOfMemoryIsFedFromDiskWithoutAGap() throws Exception {
-        try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
+        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
                 WatchStream watch = script.watch("k", 0)) {
             for (int i = 0; i < 3000; i++) {
                 script.put("k" + i % 10, Integer.toString(i));
@@ -56,7 +56,7 @@ class WatchTest {
 
     @Test
     void watcherIsNotifiedWhenItsRevisionIsCompacted() throws Exception {
-        try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
+        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
                 WatchStream watch = script.watch("k", 0)) {
             Revision last = Revision.ZERO;
             for (int i = 0; i < 2000; i++) {
@@ -70,14 +70,14 @@ class WatchTest {
 
     @Test
     void previousValuesOfAHugeDeletionFailTheWatchInsteadOfFillingTheHeap() {
-        try (StoreScript script = StoreScript.in(folder)) {
+        try (TestStore script = TestStore.in(folder)) {
             String value = "x".repeat(1 << 20);
             for (int i = 0; i < 49; i++) {
                 script.put("k" + i, value);
             }
             try (WatchStream watch = script.watch("k", 0)) {
                 var all = new Operation.DeleteRange(KeyRange.prefix(Key.of("k")), false);
-                script.store().txn(new Operation.Txn(List.of(), List.of(all), List.of()), Allowance.ANYONE);
+                script.store().txn(new Operation.Txn(List.of(), List.of(all), List.of()), AuthCheck.ANYONE);
 
                 assertThatThrownBy(() -> StoreCalls.take(watch, 49))
                         .isInstanceOf(StoreException.ResponseTooLarge.class);

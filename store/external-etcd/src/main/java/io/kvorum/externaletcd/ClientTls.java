@@ -17,7 +17,7 @@ final class ClientTls {
     private ClientTls() {}
 
     /** @throws OperatorError when a file is missing or holds something else */
-    static ChannelCredentials credentials(OutsideEtcdConfig.TlsFiles files) {
+    static ChannelCredentials credentials(ExternalEtcdConfig.TlsFiles files) {
         TlsChannelCredentials.Builder built = TlsChannelCredentials.newBuilder();
         try {
             Path authority = files.authority();

@@ -43,9 +43,9 @@ final class Election implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(1);
     private static final Duration STEP_LIMIT = Duration.ofSeconds(2);
 
-    private final Calls calls;
-    private final Contact contact;
-    private final OutsideEtcdConfig config;
+    private final EtcdClient calls;
+    private final ConnectionState contact;
+    private final ExternalEtcdConfig config;
     private final Thread thread;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -61,7 +61,7 @@ final class Election implements AutoCloseable {
     private long renewedAt;
     private @Nullable Fence fence;
 
-    Election(Calls calls, Contact contact, OutsideEtcdConfig config) {
+    Election(EtcdClient calls, ConnectionState contact, ExternalEtcdConfig config) {
         this.calls = calls;
         this.contact = contact;
         this.config = config;

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class EtcdWatch implements WatchStream {
     private static final Duration PAUSE = Duration.ofMillis(300);
 
-    private final Members members;
-    private final Contact contact;
+    private final MemberChannels members;
+    private final ConnectionState contact;
     private final WatchRequest request;
     private final long rollbacks;
     private final Set<EtcdWatch> all;
@@ -47,7 +47,8 @@ final class EtcdWatch implements WatchStream {
      * @param upTo events up to this revision are skipped
      * @param all the store's open watches, from which this one removes itself when closed
      */
-    EtcdWatch(Members members, Contact contact, WatchRequest request, Revision upTo, Set<EtcdWatch> all) {
+    EtcdWatch(
+            MemberChannels members, ConnectionState contact, WatchRequest request, Revision upTo, Set<EtcdWatch> all) {
         this.members = members;
         this.contact = contact;
         this.request = request;
@@ -154,7 +155,7 @@ final class EtcdWatch implements WatchStream {
     }
 
     private List<Event> completeRevisions(WatchResponse said) {
-        said.getEventsList().forEach(event -> incomplete.add(Answers.event(event)));
+        said.getEventsList().forEach(event -> incomplete.add(EtcdResponses.event(event)));
         int end = incomplete.size();
         Revision last = incomplete.getLast().now().modified();
         while (said.getFragment()

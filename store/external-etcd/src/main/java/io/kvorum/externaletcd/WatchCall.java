@@ -24,7 +24,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
     /** The smallest possible key. As a range end, it means no upper bound. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-    private final Members.Member member;
+    private final MemberChannels.Member member;
     private final ClientCall<WatchRequest, WatchResponse> call;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -32,9 +32,9 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
     private @Nullable Status end;
     private boolean isWoken;
 
-    private WatchCall(Members.Member member, WatchCreateRequest what) {
+    private WatchCall(MemberChannels.Member member, WatchCreateRequest what) {
         this.member = member;
-        this.call = Calls.led(member.channel()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        this.call = EtcdClient.led(member.channel()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         call.start(this, new Metadata());
         call.sendMessage(WatchRequest.newBuilder().setCreateRequest(what).build());
         call.request(MOST_WAITING);
@@ -44,7 +44,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
      * Watches every key, so that the reader sees each revision and can track its own progress. Before etcd 3.4.25 and 3.5.8, progress
      * notifications can overtake events.
      */
-    static WatchCall ofEverything(Members.Member member, long firstRevision, boolean wantsPrevious) {
+    static WatchCall ofEverything(MemberChannels.Member member, long firstRevision, boolean wantsPrevious) {
         return new WatchCall(
                 member,
                 WatchCreateRequest.newBuilder()
@@ -57,7 +57,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
     }
 
     /** Watches an unused key from the start of history. */
-    static WatchCall ofNothing(Members.Member member) {
+    static WatchCall ofNothing(MemberChannels.Member member) {
         return new WatchCall(
                 member,
                 WatchCreateRequest.newBuilder().setKey(ZERO).setStartRevision(1).build());
@@ -74,7 +74,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
         record Nothing() implements News {}
     }
 
-    Members.Member member() {
+    MemberChannels.Member member() {
         return member;
     }
 

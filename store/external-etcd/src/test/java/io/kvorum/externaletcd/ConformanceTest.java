@@ -47,10 +47,10 @@ class ConformanceTest {
     }
 
     private Store openStore() {
-        OutsideEtcdConfig config = OutsideEtcdConfig.of(etcd.endpoint(), OutsideEtcdConfig.TlsFiles.NONE, "one");
+        ExternalEtcdConfig config = ExternalEtcdConfig.of(etcd.endpoint(), ExternalEtcdConfig.TlsFiles.NONE, "one");
         while (true) {
             try {
-                return OutsideEtcd.open(config, InstantSource.system());
+                return ExternalEtcd.open(config, InstantSource.system());
             } catch (StoreException.NoQuorum e) {
                 // It listens before it has elected itself; the test's timeout limits this loop.
             }

@@ -56,12 +56,12 @@ class OutageTest {
     }
 
     private Store open(String endpoints, String name) {
-        OutsideEtcdConfig config = OutsideEtcdConfig.of(endpoints, OutsideEtcdConfig.TlsFiles.NONE, name)
+        ExternalEtcdConfig config = ExternalEtcdConfig.of(endpoints, ExternalEtcdConfig.TlsFiles.NONE, name)
                 .withLeaderLease(Duration.ofSeconds(8));
         List<Store> store = new ArrayList<>();
         await("a cluster that answers", () -> {
             try {
-                return store.add(OutsideEtcd.open(config, InstantSource.system()));
+                return store.add(ExternalEtcd.open(config, InstantSource.system()));
             } catch (StoreException.NoQuorum | StoreException.TimedOut e) {
                 return false;
             }

@@ -83,9 +83,9 @@ class RepeatedEventsTest {
                 .addService(new Watch())
                 .build()
                 .start();
-        try (Store store = OutsideEtcd.open(
-                        OutsideEtcdConfig.of(
-                                "http://127.0.0.1:" + server.getPort(), OutsideEtcdConfig.TlsFiles.NONE, "one"),
+        try (Store store = ExternalEtcd.open(
+                        ExternalEtcdConfig.of(
+                                "http://127.0.0.1:" + server.getPort(), ExternalEtcdConfig.TlsFiles.NONE, "one"),
                         InstantSource.system());
                 WatchStream watch = ((StoreCalls) () -> store).watch("a", 0)) {
             assertThat(StoreCalls.take(watch, 1)).containsExactly("6 a=x");

@@ -44,17 +44,17 @@ class TlsTest {
                         "--trusted-ca-file=" + ca,
                         "--client-cert-auth")
                 .start()) {
-            OutsideEtcdConfig.TlsFiles files =
-                    new OutsideEtcdConfig.TlsFiles(ca, client.certificateFile(), client.keyFile());
+            ExternalEtcdConfig.TlsFiles files =
+                    new ExternalEtcdConfig.TlsFiles(ca, client.certificateFile(), client.keyFile());
             try (Store store =
-                    OutsideEtcd.open(OutsideEtcdConfig.of(etcd.endpoint(), files, "one"), InstantSource.system())) {
+                    ExternalEtcd.open(ExternalEtcdConfig.of(etcd.endpoint(), files, "one"), InstantSource.system())) {
                 StoreCalls calls = () -> store;
                 calls.put("a", "1");
                 assertThat(calls.get("a")).contains("1");
             }
-            OutsideEtcdConfig stranger =
-                    OutsideEtcdConfig.of(etcd.endpoint(), new OutsideEtcdConfig.TlsFiles(ca, null, null), "two");
-            assertThatThrownBy(() -> OutsideEtcd.open(stranger, InstantSource.system()))
+            ExternalEtcdConfig stranger =
+                    ExternalEtcdConfig.of(etcd.endpoint(), new ExternalEtcdConfig.TlsFiles(ca, null, null), "two");
+            assertThatThrownBy(() -> ExternalEtcd.open(stranger, InstantSource.system()))
                     .isInstanceOf(StoreException.NoQuorum.class);
         }
     }
@@ -62,10 +62,10 @@ class TlsTest {
     @Test
     void aFileThatIsMissingIsNamed() {
         Path missing = folder.resolve("none.pem");
-        OutsideEtcdConfig config = OutsideEtcdConfig.of(
-                "https://127.0.0.1:2379", new OutsideEtcdConfig.TlsFiles(missing, null, null), "one");
+        ExternalEtcdConfig config = ExternalEtcdConfig.of(
+                "https://127.0.0.1:2379", new ExternalEtcdConfig.TlsFiles(missing, null, null), "one");
 
-        assertThatThrownBy(() -> OutsideEtcd.open(config, InstantSource.system()))
+        assertThatThrownBy(() -> ExternalEtcd.open(config, InstantSource.system()))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining(missing.toString());
     }

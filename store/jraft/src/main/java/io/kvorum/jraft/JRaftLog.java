@@ -1,7 +1,7 @@
 package io.kvorum.jraft;
 
 import io.kvorum.model.Bytes;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -175,7 +175,7 @@ public final class JRaftLog implements ReplicatedLog {
     }
 
     @Override
-    public Durations syncs() {
+    public DurationHistogram syncs() {
         return running().syncs();
     }
 

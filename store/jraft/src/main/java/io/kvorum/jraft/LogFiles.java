@@ -7,12 +7,12 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.kvorum.jraft.log.DiskFullListener;
 import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.log.LogSizes;
-import io.kvorum.jraft.log.RoomWatch;
 import io.kvorum.jraft.log.SegmentedLog;
 import io.kvorum.jraft.log.StoredEntry;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,9 +42,9 @@ final class LogFiles implements LogStorage {
     private final MembershipHistory memberships;
     private final Runnable membersSeen;
     private final Consumer<RuntimeException> failed;
-    private final RoomWatch watch;
+    private final DiskFullListener watch;
     private final List<StoredEntry> recovered = new ArrayList<>();
-    private final Durations syncs = Durations.ofDisk();
+    private final DurationHistogram syncs = DurationHistogram.ofDisk();
     private @Nullable SegmentedLog log;
 
     /**
@@ -55,7 +55,7 @@ final class LogFiles implements LogStorage {
             MembershipHistory memberships,
             Runnable membersSeen,
             Consumer<RuntimeException> failed,
-            RoomWatch watch,
+            DiskFullListener watch,
             ScheduledExecutorService timers) {
         this.timers = timers;
         this.watch = watch;
@@ -72,7 +72,7 @@ final class LogFiles implements LogStorage {
                 LogSizes.DEFAULT,
                 found -> {
                     recovered.add(found);
-                    note(EntryCodec.entry(found));
+                    note(LogEntryCodec.entry(found));
                 },
                 watch);
     }
@@ -85,7 +85,7 @@ final class LogFiles implements LogStorage {
     }
 
     private static void handOver(StoredEntry found, ConfigurationManager configurations) {
-        LogEntry entry = EntryCodec.entry(found);
+        LogEntry entry = LogEntryCodec.entry(found);
         var configuration = new ConfigurationEntry();
         configuration.setId(entry.getId());
         configuration.setConf(new Configuration(entry.getPeers(), entry.getLearners()));
@@ -96,7 +96,8 @@ final class LogFiles implements LogStorage {
     }
 
     private void note(LogEntry entry) {
-        EntryCodec.settled(entry).ifPresent(c -> memberships.note(entry.getId().getIndex(), c));
+        LogEntryCodec.settled(entry)
+                .ifPresent(c -> memberships.note(entry.getId().getIndex(), c));
     }
 
     private SegmentedLog log() {
@@ -127,7 +128,7 @@ final class LogFiles implements LogStorage {
     public @Nullable LogEntry getEntry(long index) {
         try {
             StoredEntry entry = log().entry(index);
-            return entry == null ? null : EntryCodec.entry(entry);
+            return entry == null ? null : LogEntryCodec.entry(entry);
         } catch (LogCorrupt | UncheckedIOException e) {
             failed.accept(e);
             throw e;
@@ -149,7 +150,7 @@ final class LogFiles implements LogStorage {
     public int appendEntries(List<LogEntry> entries) {
         List<StoredEntry> batch = new ArrayList<>(entries.size());
         for (LogEntry entry : entries) {
-            batch.add(EntryCodec.stored(entry));
+            batch.add(LogEntryCodec.stored(entry));
             if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
                 note(entry);
             }
@@ -174,7 +175,7 @@ final class LogFiles implements LogStorage {
         }
     }
 
-    Durations syncs() {
+    DurationHistogram syncs() {
         return syncs;
     }
 

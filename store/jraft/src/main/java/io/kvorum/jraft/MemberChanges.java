@@ -4,9 +4,9 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
-import io.kvorum.jraft.wire.AskFailed;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
+import io.kvorum.jraft.wire.RequestFailed;
 import io.kvorum.jraft.wire.proto.MemberPlace;
 import io.kvorum.jraft.wire.proto.MembersRequest;
 import io.kvorum.jraft.wire.proto.MembersResponse;
@@ -169,7 +169,7 @@ final class MemberChanges {
             return answer(Outcome.NOT_LEADER, "the leader did not respond");
         } catch (ExecutionException e) {
             String reason =
-                    e.getCause() instanceof AskFailed failed ? failed.getMessage() : String.valueOf(e.getCause());
+                    e.getCause() instanceof RequestFailed failed ? failed.getMessage() : String.valueOf(e.getCause());
             return answer(
                     Outcome.NOT_LEADER,
                     "the request to the leader %s failed: %s".formatted(PeerName.id(asked), reason));

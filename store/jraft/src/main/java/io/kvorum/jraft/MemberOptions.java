@@ -19,7 +19,7 @@ final class MemberOptions extends NodeOptions {
     private static final long MAX_EXTENDED_MILLIS = 5000;
 
     private final PeerNetwork network;
-    private volatile @Nullable CollectionPauses pauses;
+    private volatile @Nullable GcPauses pauses;
 
     MemberOptions(JRaftLogConfig config, PeerNetwork network) {
         this.network = network;
@@ -77,14 +77,14 @@ final class MemberOptions extends NodeOptions {
     }
 
     /** Called after the node has started, because it derives the heartbeat interval and its timers from the configured timeout. */
-    void allowFor(CollectionPauses measured) {
+    void allowFor(GcPauses measured) {
         pauses = measured;
     }
 
     /** All members hold the same objects, so this member's garbage collections show how long a healthy leader may be silent. */
     @Override
     public int getElectionTimeoutMs() {
-        CollectionPauses measured = pauses;
+        GcPauses measured = pauses;
         long extended =
                 measured == null ? 0 : PAUSE_FACTOR * measured.expected().toMillis();
         return (int) Math.max(super.getElectionTimeoutMs(), Math.min(extended, MAX_EXTENDED_MILLIS));

@@ -10,7 +10,8 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 /** Creates the storage of one member: its log, its snapshots, and its term and vote file. */
-record MemberServices(LogFiles log, SnapshotFolder.Transfers transfers, DiskRoom room) implements JRaftServiceFactory {
+record MemberServices(LogFiles log, SnapshotDirectory.Transfers transfers, DiskSpaceGuard room)
+        implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         return log;
@@ -18,7 +19,7 @@ record MemberServices(LogFiles log, SnapshotFolder.Transfers transfers, DiskRoom
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new SnapshotFolder(options.getSnapshotUri(), options.getRaftOptions(), room, transfers);
+        return new SnapshotDirectory(options.getSnapshotUri(), options.getRaftOptions(), room, transfers);
     }
 
     @Override

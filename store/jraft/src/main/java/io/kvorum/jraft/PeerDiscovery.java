@@ -163,7 +163,7 @@ final class PeerDiscovery {
         MemberId asker = PeerName.id(asked.getServerId());
         boolean isNews = asked.getMembersIndex() > memberships.indexAt(Long.MAX_VALUE);
         if (isNews || !names(memberships.latest().orElse(List.of()), self.id())) {
-            greet(EntryCodec.parsed(asked.getServerId())); // it may know whether this one is still a member
+            greet(LogEntryCodec.parsed(asked.getServerId())); // it may know whether this one is still a member
         }
         return greeting().setStanding(standing(asker, asked.getMembersIndex())).build();
     }

@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
-import io.kvorum.jraft.threads.UrgentThreads;
+import io.kvorum.jraft.threads.PriorityThreads;
 import io.kvorum.jraft.wire.PeerClient;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -29,7 +29,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
                 30,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(100_000),
-                UrgentThreads.by(
+                PriorityThreads.by(
                         Thread.ofPlatform().daemon().name("raft-callback-", 0).factory()));
         callbacks.allowCoreThreadTimeOut(true);
         ThreadPoolsFactory.registerThreadPool(GROUP, callbacks);

@@ -10,8 +10,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.kvorum.jraft.wire.AskFailed;
 import io.kvorum.jraft.wire.PeerClient;
+import io.kvorum.jraft.wire.RequestFailed;
 import io.kvorum.jraft.wire.proto.ForwardRequest;
 import io.kvorum.jraft.wire.proto.ForwardResponse;
 import io.kvorum.raft.Proposal;
@@ -58,7 +58,7 @@ final class Proposals {
     private final Supplier<@Nullable PeerId> leader;
     private final Executor refusals;
     private final ScheduledExecutorService timers;
-    private final DiskRoom room;
+    private final DiskSpaceGuard room;
     private final UndecidedEntries undecided;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -73,7 +73,7 @@ final class Proposals {
             Supplier<@Nullable PeerId> leader,
             Executor refusals,
             ScheduledExecutorService timers,
-            DiskRoom room,
+            DiskSpaceGuard room,
             UndecidedEntries undecided) {
         this.room = room;
         this.undecided = undecided;
@@ -227,7 +227,7 @@ final class Proposals {
     private static Refusal refusal(Throwable failure) {
         Throwable wrapped = failure instanceof CompletionException ? failure.getCause() : null;
         Throwable cause = wrapped == null ? failure : wrapped;
-        return cause instanceof AskFailed failed && failed.reach() == AskFailed.Reach.NOT_SENT
+        return cause instanceof RequestFailed failed && failed.reach() == RequestFailed.Reach.NOT_SENT
                 ? new Refusal.NoLeader()
                 : new Refusal.Unknown("the entry was forwarded to the leader, then: " + cause.getMessage());
     }

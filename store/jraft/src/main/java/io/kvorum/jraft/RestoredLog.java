@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.jraft.transfer.StateFiles;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.raft.LogPosition;
@@ -46,11 +46,11 @@ public final class RestoredLog {
             if (!table.saveToFile(meta.toString())) {
                 throw new IOException("the snapshot metadata was not written");
             }
-            Folders.sync(mark);
-            Folders.sync(meta);
-            Folders.sync(snapshot);
-            Folders.sync(snapshots);
-            Folders.sync(folder);
+            Directories.sync(mark);
+            Directories.sync(meta);
+            Directories.sync(snapshot);
+            Directories.sync(snapshots);
+            Directories.sync(folder);
         } catch (IOException e) {
             throw new LogUnusable("could not create the Raft log in %s: %s".formatted(folder, e.getMessage()), e);
         }

@@ -9,12 +9,12 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import io.kvorum.jraft.transfer.IncomingState;
 import io.kvorum.jraft.transfer.OutgoingState;
 import io.kvorum.jraft.wire.AddressBook;
-import io.kvorum.jraft.wire.ClusterName;
 import io.kvorum.jraft.wire.FollowerReport;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.jraft.wire.PeerServer;
+import io.kvorum.jraft.wire.StoredClusterId;
 import io.kvorum.jraft.wire.proto.ForwardRequest;
 import io.kvorum.jraft.wire.proto.Greeting;
 import io.kvorum.jraft.wire.proto.MachineRequest;
@@ -22,7 +22,7 @@ import io.kvorum.jraft.wire.proto.MembersRequest;
 import io.kvorum.jraft.wire.proto.ProgressRequest;
 import io.kvorum.jraft.wire.proto.ProgressResponse;
 import io.kvorum.model.Bytes;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -51,7 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A started member: JRaft's node and the components around it. Thread-safe. */
-final class RunningMember implements Applier.Listener {
+final class RunningMember implements StateMachineDriver.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     /** A marker file that records that this member was removed. */
     private static final String REMOVED = "removed";
@@ -61,25 +61,25 @@ final class RunningMember implements Applier.Listener {
 
     private final JRaftLogConfig config;
     private final MembershipHistory memberships = new MembershipHistory();
-    private final Applier applier;
+    private final StateMachineDriver applier;
     private final PeerNetwork network;
     private final PeerServer server;
     private final LogFiles files;
-    private final DiskRoom room;
+    private final DiskSpaceGuard room;
     private final ScheduledExecutorService timers;
     private final PeerId name;
     private final MemberNode node;
     private final CommitNotifier commits;
     private final AddressBook addresses;
-    private final ClusterName cluster;
+    private final StoredClusterId cluster;
     private final PeerDiscovery peerDiscovery;
-    private final MachineQuestions questions;
+    private final StateMachineQueries questions;
     private final ReadBarriers barriers;
     private final AtomicBoolean isRemoved = new AtomicBoolean();
     private final AtomicBoolean handingOn = new AtomicBoolean();
     private final AtomicBoolean takingSnapshot = new AtomicBoolean();
     private final LogRetention retention;
-    private final SnapshotFolder.Transfers transfers;
+    private final SnapshotDirectory.Transfers transfers;
     private final AtomicReference<@Nullable RuntimeException> whatFailed = new AtomicReference<>();
     private volatile Leadership leadership = new Leadership(0, null, false);
     private volatile @Nullable PeerId leader;
@@ -95,22 +95,23 @@ final class RunningMember implements Applier.Listener {
     private RunningMember(JRaftLogConfig config, StateMachine machine, UnaryOperator<Bytes> answering)
             throws IOException {
         this.config = config;
-        this.questions = new MachineQuestions(answering);
+        this.questions = new StateMachineQueries(answering);
         this.timers = ((TwoThreadTimers) JRaftUtils.raftTimerFactory()).threads();
-        this.applier = new Applier(config.self(), machine, config.limits(), memberships, this);
+        this.applier = new StateMachineDriver(config.self(), machine, config.limits(), memberships, this);
         Files.createDirectories(config.folder());
-        this.room = new DiskRoom(config.folder(), this::noRoom, timers);
+        this.room = new DiskSpaceGuard(config.folder(), this::noRoom, timers);
         room.keepReserve();
         this.retention = new LogRetention(config.snapshotEntries(), this::followers, room::usable);
         this.files = new LogFiles(
                 config.folder().resolve("log"), memberships, this::membersSeen, this::failed, room, timers);
         files.open();
         this.addresses = new AddressBook(config.folder().resolve("addresses"), config.self(), config.advertised());
-        this.cluster = new ClusterName(config.folder().resolve("cluster"), config.clusterId(), config.initialMembers());
+        this.cluster =
+                new StoredClusterId(config.folder().resolve("cluster"), config.clusterId(), config.initialMembers());
         this.network = new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster);
         this.server = new PeerServer(network);
         this.name = ownName();
-        this.transfers = new SnapshotFolder.Transfers(
+        this.transfers = new SnapshotDirectory.Transfers(
                 name.getEndpoint(),
                 new OutgoingState(config.folder().resolve("outgoing"), machine, timers),
                 new IncomingState(config.folder().resolve("incoming"), room::awaitRoomForState, timers));
@@ -150,7 +151,7 @@ final class RunningMember implements Applier.Listener {
      */
     private PeerId ownName() throws IOException {
         var options = new com.alipay.sofa.jraft.option.RaftOptions();
-        SnapshotFolder.newest(config.folder().resolve("snapshot"), options).ifPresent(this::noteMembers);
+        SnapshotDirectory.newest(config.folder().resolve("snapshot"), options).ifPresent(this::noteMembers);
         PeerId advertised = PeerName.of(config.self(), config.advertised());
         for (Member member : newestMembers()) {
             PeerId known = PeerName.of(member);
@@ -173,9 +174,11 @@ final class RunningMember implements Applier.Listener {
             memberships.note(
                     meta.getLastIncludedIndex(),
                     new Configuration(
-                            meta.getPeersList().stream().map(EntryCodec::parsed).toList(),
+                            meta.getPeersList().stream()
+                                    .map(LogEntryCodec::parsed)
+                                    .toList(),
                             meta.getLearnersList().stream()
-                                    .map(EntryCodec::parsed)
+                                    .map(LogEntryCodec::parsed)
                                     .toList()));
         }
     }
@@ -185,19 +188,19 @@ final class RunningMember implements Applier.Listener {
         options.setFsm(applier);
         options.setServiceFactory(new MemberServices(files, transfers, room));
         RaftRpcServerFactory.addRaftRequestProcessors(server, network.workers(), network.workers());
-        server.registerProcessor(new PeerQuestions<>(
+        server.registerProcessor(new PeerRequestHandler<>(
                 ForwardRequest.class,
                 network.workers(),
                 (request, reply) -> proposals().takeForwarded(request, reply::accept)));
-        server.registerProcessor(
-                new PeerQuestions<>(ProgressRequest.class, network.workers(), (_, reply) -> reply.accept(progress())));
-        server.registerProcessor(new PeerQuestions<>(
+        server.registerProcessor(new PeerRequestHandler<>(
+                ProgressRequest.class, network.workers(), (_, reply) -> reply.accept(progress())));
+        server.registerProcessor(new PeerRequestHandler<>(
                 MembersRequest.class,
                 network.workers(),
                 (request, reply) -> changes().takeHandedOn(request, reply)));
-        server.registerProcessor(new PeerQuestions<>(
+        server.registerProcessor(new PeerRequestHandler<>(
                 MachineRequest.class, network.workers(), (request, reply) -> questions.answer(request, reply)));
-        server.registerProcessor(new PeerQuestions<>(
+        server.registerProcessor(new PeerRequestHandler<>(
                 Greeting.class, network.workers(), (greeting, reply) -> reply.accept(peerDiscovery.answer(greeting))));
         server.whenAsked(commits::asked);
         server.limitBacklog(() -> applier.applied().index());
@@ -209,7 +212,7 @@ final class RunningMember implements Applier.Listener {
             if (!node.init(options)) {
                 throw new LogUnusable("could not start the Raft log in %s: %s".formatted(config.folder(), whyNot()));
             }
-            options.allowFor(CollectionPauses.ofThisProcess());
+            options.allowFor(GcPauses.ofThisProcess());
             PeerClient started = node.client();
             client = started;
             proposals = new Proposals(
@@ -353,7 +356,7 @@ final class RunningMember implements Applier.Listener {
         return cluster.id();
     }
 
-    Durations syncs() {
+    DurationHistogram syncs() {
         return files.syncs();
     }
 
@@ -429,7 +432,7 @@ final class RunningMember implements Applier.Listener {
         if (via == null) {
             throw new LogUnavailable("this member's Raft log is starting");
         }
-        return MachineQuestions.ask(via, name.toString(), peer, question, deadline);
+        return StateMachineQueries.ask(via, name.toString(), peer, question, deadline);
     }
 
     /** Changes the cluster ID first, so that no member of the old cluster can connect to the new one. */

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
-import io.kvorum.jraft.threads.UrgentThreads;
+import io.kvorum.jraft.threads.PriorityThreads;
 import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler {
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(
             2,
-            UrgentThreads.by(Thread.ofPlatform().daemon().name("raft-timer-", 0).factory()));
+            PriorityThreads.by(
+                    Thread.ofPlatform().daemon().name("raft-timer-", 0).factory()));
 
     public TwoThreadTimers() {
         threads.setRemoveOnCancelPolicy(true);

@@ -28,12 +28,12 @@ final class VoteFile implements RaftMetaStorage {
     private static final int CHECKSUM_FIELD = 15;
 
     private final Path file;
-    private final DiskRoom room;
+    private final DiskSpaceGuard room;
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
     private boolean isSaved = true;
 
-    VoteFile(String folder, DiskRoom room) {
+    VoteFile(String folder, DiskSpaceGuard room) {
         this.file = Path.of(folder, NAME);
         this.room = room;
         room.whenVoteIsRetried(this::retry);

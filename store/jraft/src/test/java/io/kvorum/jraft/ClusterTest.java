@@ -490,7 +490,7 @@ class ClusterTest {
         Member first = TestMember.voter(1);
         Path home = config(first, List.of()).folder();
         RestoredLog.create(home, first, new LogPosition(1, 1));
-        JournalMachine.seed(home.resolveSibling("state"), new LogPosition(1, 1), "restored");
+        JournalStateMachine.seed(home.resolveSibling("state"), new LogPosition(1, 1), "restored");
         TestMember lone = start(config(first, List.of()));
         lone.awaitLead();
         Member second = TestMember.voter(2);

@@ -9,11 +9,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.kvorum.jraft.wire.AddressBook;
-import io.kvorum.jraft.wire.ClusterName;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.jraft.wire.StoredClusterId;
 import io.kvorum.raft.Member;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +45,7 @@ class ForwardedReadTest {
                         plain,
                         timers,
                         addresses,
-                        new ClusterName(folder.resolve("cluster"), first.log.clusterId(), three))) {
+                        new StoredClusterId(folder.resolve("cluster"), first.log.clusterId(), three))) {
             first.write("one");
             second.awaitEntry("one");
             var follower = PeerName.of(three.get(first.leads() ? 1 : 0));

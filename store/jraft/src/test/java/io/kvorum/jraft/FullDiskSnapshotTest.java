@@ -86,7 +86,7 @@ class FullDiskSnapshotTest {
         public static void main(String[] arguments) throws Exception {
             Path disk = Path.of(arguments[0]).resolve("log");
             try (var timers = Executors.newSingleThreadScheduledExecutor()) {
-                var room = new DiskRoom(disk, () -> {}, timers);
+                var room = new DiskSpaceGuard(disk, () -> {}, timers);
                 SegmentedLog log = SegmentedLog.open(disk.resolve("files"), LogSizes.DEFAULT, _ -> {}, room);
                 Path ballast = disk.resolve("ballast");
                 fill(ballast);

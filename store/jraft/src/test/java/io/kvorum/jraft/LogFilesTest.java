@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
-import io.kvorum.jraft.log.RoomWatch;
+import io.kvorum.jraft.log.DiskFullListener;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +29,7 @@ class LogFilesTest {
 
     @BeforeEach
     void writeThreeEntries(@TempDir Path directory) {
-        files = new LogFiles(directory, new MembershipHistory(), () -> {}, _ -> {}, RoomWatch.NONE, timers);
+        files = new LogFiles(directory, new MembershipHistory(), () -> {}, _ -> {}, DiskFullListener.NONE, timers);
         files.open();
         files.appendEntries(List.of(entry(1), entry(2), entry(3)));
     }

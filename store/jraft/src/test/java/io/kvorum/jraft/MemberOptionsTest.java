@@ -3,9 +3,9 @@ package io.kvorum.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.jraft.wire.AddressBook;
-import io.kvorum.jraft.wire.ClusterName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.jraft.wire.StoredClusterId;
 import io.kvorum.raft.Member;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +23,7 @@ class MemberOptionsTest {
         var plain = new PeerSecurity.PlainOnLoopback();
         JRaftLogConfig config = TestMember.config(directory, self, List.of(self), plain);
         var addresses = new AddressBook(directory.resolve("addresses"), self.id(), self.peerAddress());
-        var cluster = new ClusterName(directory.resolve("cluster"), 7, List.of(self));
+        var cluster = new StoredClusterId(directory.resolve("cluster"), 7, List.of(self));
         try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
                 var network = new PeerNetwork(self.id(), self.peerAddress(), plain, timers, addresses, cluster)) {
             return new MemberOptions(config, network);
@@ -32,7 +32,7 @@ class MemberOptionsTest {
 
     private int electionTimeoutAfterPause(long millis) {
         MemberOptions options = options();
-        options.allowFor(new CollectionPauses(() -> new CollectionPauses.Totals(1, millis), () -> 0));
+        options.allowFor(new GcPauses(() -> new GcPauses.Totals(1, millis), () -> 0));
         return options.getElectionTimeoutMs();
     }
 

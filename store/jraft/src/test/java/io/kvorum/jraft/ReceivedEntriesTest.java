@@ -13,12 +13,12 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.kvorum.jraft.wire.AddressBook;
-import io.kvorum.jraft.wire.ClusterName;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.jraft.wire.PeerServer;
+import io.kvorum.jraft.wire.StoredClusterId;
 import io.kvorum.raft.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +65,7 @@ class ReceivedEntriesTest {
 
     private PeerNetwork network(Member member) {
         var addresses = new AddressBook(folder.resolve("book-" + member.id()), member.id(), member.peerAddress());
-        var cluster = new ClusterName(folder.resolve("cluster-" + member.id()), 7, all);
+        var cluster = new StoredClusterId(folder.resolve("cluster-" + member.id()), 7, all);
         return new PeerNetwork(
                 member.id(), member.peerAddress(), new PeerSecurity.PlainOnLoopback(), timers, addresses, cluster);
     }

@@ -18,7 +18,8 @@ class SnapshotFilesTest {
     void interruptedWaitForSpaceDoesNotLeaveTheDiskReportedAsFull(@TempDir Path directory) throws Exception {
         Files.createSymbolicLink(directory.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE + ".tmp"), Path.of("/dev/full"));
         try (var timers = Executors.newSingleThreadScheduledExecutor()) {
-            var room = new DiskRoom(directory, () -> Thread.currentThread().interrupt(), timers);
+            var room =
+                    new DiskSpaceGuard(directory, () -> Thread.currentThread().interrupt(), timers);
             var options = new RaftOptions();
             var storage = new LocalSnapshotStorage(directory.toString(), "", options);
             var files = new SnapshotFiles(directory.toString(), storage, options, room);

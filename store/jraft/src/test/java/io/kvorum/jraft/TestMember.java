@@ -18,14 +18,14 @@ final class TestMember implements AutoCloseable {
     final MemberId id;
     final InetSocketAddress address;
     final Path folder;
-    final JournalMachine machine;
+    final JournalStateMachine machine;
     final JRaftLog log;
 
     private TestMember(JRaftLogConfig config) {
         this.id = config.self();
         this.address = config.bind();
         this.folder = config.folder().getParent();
-        this.machine = new JournalMachine(folder.resolve("state"));
+        this.machine = new JournalStateMachine(folder.resolve("state"));
         this.log = JRaftLog.open(config);
     }
 

@@ -20,7 +20,7 @@ public final class HistoryReader {
     }
 
     /** @param revision the revision to read; {@link Operation.Range#at()} is ignored */
-    public Answer.OfRange range(Operation.Range range, Revision revision, StoredState state) {
+    public OperationResult.OfRange range(Operation.Range range, Revision revision, StoredState state) {
         return new RangeReader(index, Records.of(state)).read(range, revision.value(), new ReadBudget());
     }
 
@@ -36,7 +36,7 @@ public final class HistoryReader {
     }
 
     /** Runs a transaction whose branches only read, and only at the given revision. */
-    public Answer.OfTxn txn(Operation.Txn txn, Revision revision, StoredState state) {
+    public OperationResult.OfTxn txn(Operation.Txn txn, Revision revision, StoredState state) {
         return new TxnReader(index, Records.of(state), revision.value()).run(txn);
     }
 
@@ -94,7 +94,7 @@ public final class HistoryReader {
         }
         events.add(
                 RevisionKey.isTombstone(key)
-                        ? new Event(Event.Type.DELETE, Writer.tombstone(name, at.main()), null)
+                        ? new Event(Event.Type.DELETE, RevisionWriter.tombstone(name, at.main()), null)
                         : new Event(Event.Type.PUT, RecordCodec.decode(record), null));
     }
 

@@ -56,7 +56,7 @@ final class KeyIndex {
         }
         KeyHistory first = new KeyHistory();
         first.put(at.main(), at.sub());
-        write(Writer.ownCopy(key), first);
+        write(RevisionWriter.ownCopy(key), first);
         return first;
     }
 

@@ -23,7 +23,7 @@ public final class Mvcc {
 
     private final KeyIndex index;
     private final LeaseTable leases;
-    private final Sweep sweep;
+    private final CompactionSweep sweep;
     private final AlarmTable alarms;
     private final MemberTable members;
     private final AuthTable auth;
@@ -31,10 +31,10 @@ public final class Mvcc {
     private volatile long compacted;
     private volatile long clusterVersion;
 
-    private Mvcc(Restoration restored, StoredState disk, long compacted) {
+    private Mvcc(StateLoader restored, StoredState disk, long compacted) {
         this.index = restored.index();
         this.leases = restored.leases();
-        this.sweep = new Sweep(index);
+        this.sweep = new CompactionSweep(index);
         this.alarms = new AlarmTable(disk);
         this.members = new MemberTable(disk);
         this.auth = new AuthTable(disk);
@@ -45,7 +45,7 @@ public final class Mvcc {
 
     /** Rebuilds the state machine from one scan of the disk. */
     public static Mvcc restore(StoredState disk) {
-        Mvcc mvcc = new Mvcc(new Restoration(disk), disk, number(disk.read(Table.META, COMPACTED)));
+        Mvcc mvcc = new Mvcc(new StateLoader(disk), disk, number(disk.read(Table.META, COMPACTED)));
         if (number(disk.read(Table.META, SWEPT)) < mvcc.compacted) {
             mvcc.sweep.aimAt(mvcc.compacted);
         }
@@ -126,8 +126,8 @@ public final class Mvcc {
         if (refused != null) {
             return unchanged(refused);
         }
-        Writer writer = new Writer(index, leases, changes, revision, isAwaited);
-        Answer.OfTxn answer = writer.run(path);
+        RevisionWriter writer = new RevisionWriter(index, leases, changes, revision, isAwaited);
+        OperationResult.OfTxn answer = writer.run(path);
         return advance(
                 writer, writer.isResponseTooLarge() ? new Outcome.ResponseTooLarge() : new Outcome.Transacted(answer));
     }
@@ -192,7 +192,7 @@ public final class Mvcc {
         if (!leases.has(id)) {
             return unchanged(new Outcome.LeaseMissing(id));
         }
-        Writer writer = new Writer(index, leases, changes, revision, false);
+        RevisionWriter writer = new RevisionWriter(index, leases, changes, revision, false);
         writer.deleteAll(leases.keys(id));
         leases.remove(id, changes);
         return advance(writer, new Outcome.LeaseRevoked());
@@ -225,7 +225,7 @@ public final class Mvcc {
         return new Applied(new Revision(revision), outcome, List.of());
     }
 
-    private Applied advance(Writer writer, Outcome outcome) {
+    private Applied advance(RevisionWriter writer, Outcome outcome) {
         revision = writer.revision();
         return new Applied(new Revision(revision), outcome, writer.events());
     }

@@ -4,7 +4,7 @@ import io.kvorum.model.Revision;
 
 /** The outcome of a command. */
 public sealed interface Outcome {
-    record Transacted(Answer.OfTxn answer) implements Outcome {}
+    record Transacted(OperationResult.OfTxn answer) implements Outcome {}
 
     /** The transaction was applied, but what it read exceeds the {@link ReadBudget}. */
     record ResponseTooLarge() implements Outcome {}

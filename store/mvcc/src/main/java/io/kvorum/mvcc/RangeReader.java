@@ -17,9 +17,9 @@ final class RangeReader {
     }
 
     /** @throws ReadBudget.Exceeded when the items do not fit the budget */
-    Answer.OfRange read(Operation.Range range, long revision, ReadBudget budget) {
-        boolean needsValues = Selection.needsValues(range);
-        long most = Selection.mostNeeded(range);
+    OperationResult.OfRange read(Operation.Range range, long revision, ReadBudget budget) {
+        boolean needsValues = RangeSelection.needsValues(range);
+        long most = RangeSelection.mostNeeded(range);
         List<KeyValue> items = new ArrayList<>();
         long count = 0;
         for (Map.Entry<Key, KeyHistory> entry : index.in(range.range()).entrySet()) {
@@ -32,7 +32,7 @@ final class RangeReader {
                 }
             }
         }
-        return Selection.of(range, items, count);
+        return RangeSelection.of(range, items, count);
     }
 
     /** Unlike {@link #read}, does not count the keys after the page. */

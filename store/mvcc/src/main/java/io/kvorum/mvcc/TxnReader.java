@@ -22,9 +22,9 @@ final class TxnReader {
         this.revision = revision;
     }
 
-    Answer.OfTxn run(Operation.Txn txn) {
+    OperationResult.OfTxn run(Operation.Txn txn) {
         boolean succeeds = txn.compares().stream().allMatch(this::holds);
-        List<Answer> answers = new ArrayList<>();
+        List<OperationResult> answers = new ArrayList<>();
         for (Operation operation : succeeds ? txn.success() : txn.failure()) {
             answers.add(
                     switch (operation) {
@@ -36,7 +36,7 @@ final class TxnReader {
                             throw new IllegalArgumentException("write operation in a read-only transaction: " + delete);
                     });
         }
-        return new Answer.OfTxn(succeeds, answers);
+        return new OperationResult.OfTxn(succeeds, answers);
     }
 
     private long at(Operation.Range range) {

@@ -65,15 +65,16 @@ class MvccTest {
         Applied awaited = mvcc.apply(command, new Changes(disk), true);
         Applied unawaited = other.apply(command, new Changes(disk), false);
 
-        assertThat(answers(awaited).getFirst()).isEqualTo(new Answer.OfRange(List.of(item("a", "1", 2)), 1, false));
-        assertThat(answers(awaited).getLast()).isEqualTo(new Answer.OfDelete(1, List.of(item("a", "1", 2))));
-        assertThat(answers(unawaited).getFirst()).isEqualTo(new Answer.OfRange(List.of(), 0, false));
-        assertThat(answers(unawaited).getLast()).isEqualTo(new Answer.OfDelete(1, List.of()));
+        assertThat(answers(awaited).getFirst())
+                .isEqualTo(new OperationResult.OfRange(List.of(item("a", "1", 2)), 1, false));
+        assertThat(answers(awaited).getLast()).isEqualTo(new OperationResult.OfDelete(1, List.of(item("a", "1", 2))));
+        assertThat(answers(unawaited).getFirst()).isEqualTo(new OperationResult.OfRange(List.of(), 0, false));
+        assertThat(answers(unawaited).getLast()).isEqualTo(new OperationResult.OfDelete(1, List.of()));
         assertThat(unawaited.events())
                 .isEqualTo(awaited.events().stream().map(Event::withoutPrevious).toList());
     }
 
-    private static List<Answer> answers(Applied applied) {
+    private static List<OperationResult> answers(Applied applied) {
         return ((Outcome.Transacted) applied.outcome()).answer().answers();
     }
 

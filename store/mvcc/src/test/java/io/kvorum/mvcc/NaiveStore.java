@@ -101,7 +101,7 @@ final class NaiveStore {
             return done(refused);
         }
         Draft draft = new Draft();
-        Answer.OfTxn answer = draft.run(txn, decided);
+        OperationResult.OfTxn answer = draft.run(txn, decided);
         return draft.finish(new Outcome.Transacted(answer));
     }
 
@@ -263,12 +263,12 @@ final class NaiveStore {
         return at != 0 && at < compacted ? new Outcome.RevisionCompacted(new Revision(compacted)) : null;
     }
 
-    static Answer.OfRange range(Operation.Range range, NavigableMap<Key, KeyValue> state) {
+    static OperationResult.OfRange range(Operation.Range range, NavigableMap<Key, KeyValue> state) {
         List<KeyValue> inRange = state.values().stream()
                 .filter(item -> range.range().contains(item.key()))
                 .toList();
         if (range.countOnly()) {
-            return new Answer.OfRange(List.of(), inRange.size(), false);
+            return new OperationResult.OfRange(List.of(), inRange.size(), false);
         }
         List<KeyValue> chosen = inRange.stream()
                 .filter(item -> passes(range.filter(), item))
@@ -276,7 +276,8 @@ final class NaiveStore {
                 .map(item -> range.keysOnly() ? withoutValue(item) : item)
                 .toList();
         boolean more = range.limit() > 0 && chosen.size() > range.limit();
-        return new Answer.OfRange(more ? chosen.subList(0, (int) range.limit()) : chosen, inRange.size(), more);
+        return new OperationResult.OfRange(
+                more ? chosen.subList(0, (int) range.limit()) : chosen, inRange.size(), more);
     }
 
     private static KeyValue withoutValue(KeyValue item) {
@@ -309,8 +310,8 @@ final class NaiveStore {
         private final List<Event> events = new ArrayList<>();
         private final Revision next = new Revision(revision() + 1);
 
-        Answer.OfTxn run(Operation.Txn txn, Map<Operation.Txn, Boolean> decided) {
-            List<Answer> answers = new ArrayList<>();
+        OperationResult.OfTxn run(Operation.Txn txn, Map<Operation.Txn, Boolean> decided) {
+            List<OperationResult> answers = new ArrayList<>();
             for (Operation operation : decided.get(txn) ? txn.success() : txn.failure()) {
                 answers.add(
                         switch (operation) {
@@ -325,10 +326,10 @@ final class NaiveStore {
                             case Operation.Txn nested -> run(nested, decided);
                         });
             }
-            return new Answer.OfTxn(decided.get(txn), answers);
+            return new OperationResult.OfTxn(decided.get(txn), answers);
         }
 
-        private Answer put(Operation.Put put) {
+        private OperationResult put(Operation.Put put) {
             KeyValue before = state.get(put.key());
             KeyValue now = new KeyValue(
                     put.key(),
@@ -339,7 +340,7 @@ final class NaiveStore {
                     leaseOf(put, before));
             state.put(put.key(), now);
             events.add(new Event(Event.Type.PUT, now, null));
-            return new Answer.OfPut(put.wantsPrevious() ? before : null);
+            return new OperationResult.OfPut(put.wantsPrevious() ? before : null);
         }
 
         private LeaseId leaseOf(Operation.Put put, KeyValue before) {
@@ -349,14 +350,14 @@ final class NaiveStore {
             return before == null ? LeaseId.NONE : before.lease();
         }
 
-        private Answer delete(Operation.DeleteRange delete) {
+        private OperationResult delete(Operation.DeleteRange delete) {
             List<KeyValue> previous = new ArrayList<>();
             for (Key key : List.copyOf(state.keySet())) {
                 if (delete.range().contains(key)) {
                     previous.add(delete(key));
                 }
             }
-            return new Answer.OfDelete(previous.size(), delete.wantsPrevious() ? previous : List.of());
+            return new OperationResult.OfDelete(previous.size(), delete.wantsPrevious() ? previous : List.of());
         }
 
         KeyValue delete(Key key) {

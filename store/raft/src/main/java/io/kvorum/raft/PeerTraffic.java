@@ -6,4 +6,4 @@ package io.kvorum.raft;
  * @param roundTrips the peer's response times for the most frequent request
  * @param failures the number of failed sends and connection attempts
  */
-public record PeerTraffic(Durations roundTrips, long sentBytes, long receivedBytes, long failures) {}
+public record PeerTraffic(DurationHistogram roundTrips, long sentBytes, long receivedBytes, long failures) {}

@@ -109,8 +109,8 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /** The durations of the log's disk syncs. */
-    default Durations syncs() {
-        return Durations.ofDisk();
+    default DurationHistogram syncs() {
+        return DurationHistogram.ofDisk();
     }
 
     /** The traffic between this member and each peer. */

@@ -4,16 +4,16 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.RecordCodec;
 import io.kvorum.mvcc.RevisionKey;
-import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.KeyScan;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * keeps only the TTL of a key's lease, which restarts after a restore. Values are read one at a time, so only the keys are held in
  * memory. Not thread-safe.
  */
-public final class DatabaseContent implements FrozenContent {
+public final class DatabaseContent implements PointInTimeContent {
     private final Store store;
     private final long sizeBytes;
     private final Path scratch;
@@ -66,7 +66,7 @@ public final class DatabaseContent implements FrozenContent {
     }
 
     private KeyValue read(Key key) {
-        Answered<Answer.OfRange> answered =
+        Revisioned<OperationResult.OfRange> answered =
                 store.range(new Operation.Range(KeyRange.single(key), at, 0), Consistency.SERIALIZABLE);
         return answered.answer().items().getFirst();
     }
@@ -87,7 +87,7 @@ public final class DatabaseContent implements FrozenContent {
             case KEY -> scanKeys(visitor);
             case LEASE -> leases.forEach(visitor::visit);
             case META ->
-                new SnapshotFacts(1, 1, at, at, Optional.empty(), Optional.empty(), Optional.empty())
+                new SnapshotMeta(1, 1, at, at, Optional.empty(), Optional.empty(), Optional.empty())
                         .ofMeta()
                         .forEach(visitor::visit);
             case ALARM, AUTH, AUTH_ROLES, AUTH_USERS, CLUSTER, MEMBERS, MEMBERS_REMOVED -> {}

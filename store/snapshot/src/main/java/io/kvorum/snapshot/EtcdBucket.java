@@ -19,7 +19,7 @@ public enum EtcdBucket {
     /** The members, by their id in hexadecimal; a restore replaces them. */
     MEMBERS("members"),
     MEMBERS_REMOVED("members_removed"),
-    /** Metadata: {@link SnapshotFacts}. */
+    /** Metadata: {@link SnapshotMeta}. */
     META("meta");
 
     private final String text;

@@ -94,9 +94,9 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
         }
     }
 
-    public SnapshotFacts facts() {
+    public SnapshotMeta facts() {
         try {
-            return SnapshotFacts.of(small(EtcdBucket.META), small(EtcdBucket.CLUSTER));
+            return SnapshotMeta.of(small(EtcdBucket.META), small(EtcdBucket.CLUSTER));
         } catch (IllegalArgumentException e) {
             throw new SnapshotDamaged(
                     database.file(), 0, database.sizeBytes(), "its meta bucket is malformed: " + e.getMessage());

@@ -1,7 +1,7 @@
 package io.kvorum.snapshot;
 
 import io.kvorum.engine.ClusterMember;
-import io.kvorum.engine.FrozenState;
+import io.kvorum.engine.StateSnapshot;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.NameKey;
 import io.kvorum.mvcc.Table;
@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
  * Presents the state of a running store as snapshot content. History, leases, users and alarms are copied byte for byte; members and
  * metadata are converted to etcd's format. Valid while the state is open. Not thread-safe.
  */
-public final class StoreContent implements FrozenContent {
-    private final FrozenState state;
+public final class StoreContent implements PointInTimeContent {
+    private final StateSnapshot state;
 
-    public StoreContent(FrozenState state) {
+    public StoreContent(StateSnapshot state) {
         this.state = state;
     }
 
@@ -69,9 +69,9 @@ public final class StoreContent implements FrozenContent {
     }
 
     /** Omits the versions, which a restoring etcd would compare with its own. It sets them at its first start. */
-    private SnapshotFacts facts() {
+    private SnapshotMeta facts() {
         LogPosition applied = state.applied();
-        return new SnapshotFacts(
+        return new SnapshotMeta(
                 applied.index(),
                 applied.term(),
                 state.compacted(),

@@ -30,7 +30,7 @@ class LargeValuesTest implements StoreCalls {
     Path folder;
 
     private Store store;
-    private LargestAnswer read;
+    private LargestResponse read;
 
     @Override
     public Store store() {
@@ -43,7 +43,7 @@ class LargeValuesTest implements StoreCalls {
         for (int i = 10; i < 10 + KEYS; i++) {
             put("k" + i, VALUE);
         }
-        read = new LargestAnswer(store);
+        read = new LargestResponse(store);
     }
 
     private Store open(String name) {

@@ -24,7 +24,7 @@ final class MemoryContent implements SnapshotContent {
         for (EtcdBucket each : EtcdBucket.values()) {
             buckets.put(each, new TreeMap<>());
         }
-        facts(new SnapshotFacts(
+        facts(new SnapshotMeta(
                 7, 2, new Revision(0), new Revision(0), Optional.of("3.4.0"), Optional.empty(), Optional.empty()));
     }
 
@@ -37,7 +37,7 @@ final class MemoryContent implements SnapshotContent {
         return copy;
     }
 
-    void facts(SnapshotFacts facts) {
+    void facts(SnapshotMeta facts) {
         buckets.put(EtcdBucket.META, new TreeMap<>(facts.ofMeta()));
         buckets.put(EtcdBucket.CLUSTER, new TreeMap<>(facts.ofCluster()));
     }

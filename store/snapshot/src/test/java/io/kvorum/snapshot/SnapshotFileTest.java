@@ -28,7 +28,7 @@ class SnapshotFileTest {
 
     @Test
     void metadataRoundTrips() {
-        SnapshotFacts facts = new SnapshotFacts(
+        SnapshotMeta facts = new SnapshotMeta(
                 12,
                 3,
                 new Revision(40),

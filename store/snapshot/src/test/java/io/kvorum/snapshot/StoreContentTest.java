@@ -3,10 +3,10 @@ package io.kvorum.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.engine.Allowance;
+import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.EngineConfig;
-import io.kvorum.engine.FrozenState;
+import io.kvorum.engine.StateSnapshot;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -51,7 +51,7 @@ class StoreContentTest {
 
     @Test
     void aRealEtcdServesWhatTheStoreHeldWhenItWasFrozen() throws Exception {
-        long lease = store.leases().grant(new LeaseId(77), 3600, Allowance.ANYONE);
+        long lease = store.leases().grant(new LeaseId(77), 3600, AuthCheck.ANYONE);
         assertThat(lease).isEqualTo(3600);
         for (int i = 0; i < 300; i++) {
             put("key-" + i % 90, "value-" + i, LeaseId.NONE);
@@ -67,7 +67,7 @@ class StoreContentTest {
         NavigableMap<Key, KeyValue> then;
         Revision frozen;
         SnapshotStatus status;
-        try (FrozenState state = store.freeze()) {
+        try (StateSnapshot state = store.freeze()) {
             then = all(Revision.ZERO);
             frozen = store.revision();
             put("later", "not in the snapshot", LeaseId.NONE);
@@ -103,7 +103,7 @@ class StoreContentTest {
         }
         Path file = folder.resolve("ours.db");
         store.compact(new Revision(40));
-        try (FrozenState state = store.freeze()) {
+        try (StateSnapshot state = store.freeze()) {
             assertThat(state.compacted()).isEqualTo(new Revision(40));
             SnapshotWriter.write(file, new StoreContent(state));
         }
@@ -125,7 +125,7 @@ class StoreContentTest {
         store.upkeep().raise(new Alarm(99, Alarm.Kind.NO_SPACE));
 
         Path file = folder.resolve("ours.db");
-        try (FrozenState state = store.freeze()) {
+        try (StateSnapshot state = store.freeze()) {
             SnapshotWriter.write(file, new StoreContent(state));
         }
         try (RealEtcd etcd = restored(file)) {
@@ -146,7 +146,7 @@ class StoreContentTest {
         change(new AuthChange.GrantRole(name, name));
 
         Path ours = folder.resolve("ours.db");
-        try (FrozenState state = store.freeze()) {
+        try (StateSnapshot state = store.freeze()) {
             SnapshotWriter.write(ours, new StoreContent(state));
         }
         Path theirs = folder.resolve("theirs.db");
@@ -174,7 +174,7 @@ class StoreContentTest {
     }
 
     private void change(AuthChange change) {
-        store.accounts().change(change, Allowance.ANYONE);
+        store.accounts().change(change, AuthCheck.ANYONE);
     }
 
     private void put(String key, String value, LeaseId lease) {
@@ -186,7 +186,7 @@ class StoreContentTest {
     }
 
     private void run(Operation operation) {
-        var ignored = store.txn(new Operation.Txn(List.of(), List.of(operation), List.of()), Allowance.ANYONE);
+        var ignored = store.txn(new Operation.Txn(List.of(), List.of(operation), List.of()), AuthCheck.ANYONE);
     }
 
     private NavigableMap<Key, KeyValue> all(Revision at) {

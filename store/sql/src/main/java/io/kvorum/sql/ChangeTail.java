@@ -16,7 +16,7 @@ final class ChangeTail implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Dialect dialect;
-    private final Feed feed;
+    private final ChangeFeed feed;
     private final Writer writer;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("sql-changes").unstarted(this::run);
@@ -24,7 +24,7 @@ final class ChangeTail implements AutoCloseable {
     /** The change that the table must still contain after an outage; null if no check is pending. Used only by this thread. */
     private @Nullable SeenChange doubted;
 
-    ChangeTail(Dialect dialect, Feed feed, Writer writer) {
+    ChangeTail(Dialect dialect, ChangeFeed feed, Writer writer) {
         this.dialect = dialect;
         this.feed = feed;
         this.writer = writer;

@@ -3,11 +3,11 @@ package io.kvorum.sql;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Fence;
+import io.kvorum.store.Revisioned;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the individual keys that it names, in either branch
  */
 record ClientTxn(Operation.Txn txn, @Nullable Fence fence, List<Key> keys)
-        implements Turn.Work<Answered<Answer.OfTxn>> {
+        implements BatchTransaction.Work<Revisioned<OperationResult.OfTxn>> {
     ClientTxn {
         keys = List.copyOf(keys);
     }
@@ -61,7 +61,7 @@ record ClientTxn(Operation.Txn txn, @Nullable Fence fence, List<Key> keys)
     }
 
     @Override
-    public Answered<Answer.OfTxn> in(Turn turn) throws SQLException {
+    public Revisioned<OperationResult.OfTxn> in(BatchTransaction turn) throws SQLException {
         return turn.transact(txn, fence);
     }
 }

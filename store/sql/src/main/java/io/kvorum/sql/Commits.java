@@ -21,7 +21,7 @@ final class Commits implements AutoCloseable {
     private static final int MOST = 2;
 
     private final Database database;
-    private final Feed feed;
+    private final ChangeFeed feed;
     private final Queue<Commit> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger clients = new AtomicInteger();
     private final Semaphore handedOver = new Semaphore(0);
@@ -31,7 +31,7 @@ final class Commits implements AutoCloseable {
     private final Thread thread = Thread.ofPlatform().name("sql-sync").unstarted(this::run);
     private volatile boolean isClosed;
 
-    Commits(Database database, Feed feed) {
+    Commits(Database database, ChangeFeed feed) {
         this.database = database;
         this.feed = feed;
     }
@@ -41,7 +41,7 @@ final class Commits implements AutoCloseable {
      *
      * @param mustSync whether it read or wrote data that may not be on disk yet
      */
-    record Commit(Turn turn, boolean mustSync, List<WaitingWrite<?>> group) {
+    record Commit(BatchTransaction turn, boolean mustSync, List<PendingWrite<?>> group) {
         Commit {
             group = List.copyOf(group);
         }
@@ -99,7 +99,7 @@ final class Commits implements AutoCloseable {
         try {
             feed.committed(commit.turn());
             clients.addAndGet(-commit.group().size());
-            commit.group().forEach(WaitingWrite::tell);
+            commit.group().forEach(PendingWrite::tell);
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("failed to notify watchers of a write");
             fail(commit, new StoreException.OutcomeUnknown(String.valueOf(e)));

@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-import io.kvorum.sql.Facts.Fact;
+import io.kvorum.sql.MetadataTables.Fact;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -22,7 +22,7 @@ record CompactedRows(long term, long behind, long upTo, long left, List<Long> id
     }
 
     static CompactedRows next(KineTable table) throws SQLException {
-        Facts facts = new Facts(table);
+        MetadataTables facts = new MetadataTables(table);
         long term = facts.read(Fact.TERM); // first, so that the others are never from before it
         long behind = facts.read(Fact.SWEPT);
         // the row at the compacted revision itself can still be requested, even if it is a deletion

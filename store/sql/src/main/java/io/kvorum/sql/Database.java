@@ -18,7 +18,7 @@ final class Database implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofSeconds(4);
 
     private final Dialect dialect;
-    private final Readers readers;
+    private final ReaderPool readers;
     private final InstantSource clock;
     private volatile @Nullable String stopReason;
     private volatile @Nullable String syncFailure;
@@ -28,11 +28,11 @@ final class Database implements AutoCloseable {
 
     Database(Dialect dialect, SqlSettings settings, InstantSource clock) {
         this.dialect = dialect;
-        this.readers = new Readers(dialect, settings.readers(), settings.requestDeadline());
+        this.readers = new ReaderPool(dialect, settings.readers(), settings.requestDeadline());
         this.clock = clock;
     }
 
-    <T> T read(Readers.Look<T> look) {
+    <T> T read(ReaderPool.Look<T> look) {
         refuseIfStopped();
         asks();
         try {

@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-import io.kvorum.sql.Facts.Fact;
+import io.kvorum.sql.MetadataTables.Fact;
 import io.kvorum.store.Fence;
 import io.kvorum.store.LeadershipListeners;
 import io.kvorum.store.StoreException;
@@ -113,7 +113,7 @@ final class Election implements AutoCloseable {
         return left.compareTo(EVERY) < 0 ? EVERY : left;
     }
 
-    private Seen campaign(Turn turn, long now) throws SQLException {
+    private Seen campaign(BatchTransaction turn, long now) throws SQLException {
         Sign found = new Sign(turn.facts().read(Fact.TERM), turn.facts().read(Fact.HEARTBEAT));
         Fence mine = fence;
         boolean isOwn = mine != null && mine.term() == found.term();

@@ -3,12 +3,12 @@ package io.kvorum.sql;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
+import io.kvorum.mvcc.RangeSelection;
 import io.kvorum.mvcc.ReadBudget;
-import io.kvorum.mvcc.Selection;
 import io.kvorum.store.StoreException;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -63,7 +63,7 @@ final class KineTable {
 
     private final Connection connection;
     private final Dialect dialect;
-    private final Names names;
+    private final KeyNames names;
     private final PageCounts pageCounts;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
     private boolean hasWritten;
@@ -77,7 +77,7 @@ final class KineTable {
         this.pageCounts = pageCounts;
         this.connection = connection;
         this.dialect = dialect;
-        this.names = new Names(dialect);
+        this.names = new KeyNames(dialect);
     }
 
     Connection connection() {
@@ -97,7 +97,7 @@ final class KineTable {
     @Nullable
     Row last(Key key, long upTo) throws SQLException {
         String name = names.find(key);
-        if (name == null || Names.isReserved(name)) {
+        if (name == null || KeyNames.isReserved(name)) {
             return null;
         }
         // a key's rows have their ids in the order of those that they replace
@@ -115,7 +115,7 @@ final class KineTable {
         List<String> wanted = new ArrayList<>();
         for (Key key : keys) {
             String name = names.find(key);
-            if (name != null && !Names.isReserved(name)) {
+            if (name != null && !KeyNames.isReserved(name)) {
                 wanted.add(name);
             }
         }
@@ -144,23 +144,23 @@ final class KineTable {
     }
 
     /** @param last the last change of the requested key; null if there is none */
-    static Answer.OfRange answer(Operation.Range range, @Nullable Row last) {
+    static OperationResult.OfRange answer(Operation.Range range, @Nullable Row last) {
         List<KeyValue> items = last == null || last.isDeletion() ? List.of() : List.of(last.toKeyValue());
-        return Selection.of(range, items, items.size());
+        return RangeSelection.of(range, items, items.size());
     }
 
     /** The caller has {@link #charge}d it. */
-    Answer.OfRange range(Operation.Range range, long at) throws SQLException {
+    OperationResult.OfRange range(Operation.Range range, long at) throws SQLException {
         if (range.range().isSingle()) {
             return answer(range, last(new Key(range.range().start()), at));
         }
-        long most = Selection.mostNeeded(range);
+        long most = RangeSelection.mostNeeded(range);
         List<KeyValue> items = new ArrayList<>();
-        for (Row row :
-                standing(range.range(), at, most, Selection.needsValues(range) ? COLUMNS : COLUMNS_WITHOUT_VALUE)) {
+        for (Row row : standing(
+                range.range(), at, most, RangeSelection.needsValues(range) ? COLUMNS : COLUMNS_WITHOUT_VALUE)) {
             items.add(row.toKeyValue());
         }
-        return Selection.of(range, items, items.size() < most ? items.size() : count(range.range(), at, items));
+        return RangeSelection.of(range, items, items.size() < most ? items.size() : count(range.range(), at, items));
     }
 
     private long count(KeyRange range, long at, List<KeyValue> firstItems) throws SQLException {
@@ -178,12 +178,16 @@ final class KineTable {
      * @throws StoreException.ResponseTooLarge when it does not fit the budget
      */
     void charge(Operation.Range range, long at, ReadBudget budget) throws SQLException {
-        boolean needsValues = Selection.needsValues(range);
+        boolean needsValues = RangeSelection.needsValues(range);
         try {
-            sizes(range.range(), at, Math.min(Selection.mostNeeded(range), MAX_SIZED_ROWS), (keyBytes, valueBytes) -> {
-                budget.charge(keyBytes + (needsValues ? valueBytes : 0));
-                return true;
-            });
+            sizes(
+                    range.range(),
+                    at,
+                    Math.min(RangeSelection.mostNeeded(range), MAX_SIZED_ROWS),
+                    (keyBytes, valueBytes) -> {
+                        budget.charge(keyBytes + (needsValues ? valueBytes : 0));
+                        return true;
+                    });
         } catch (ReadBudget.Exceeded e) {
             throw new StoreException.ResponseTooLarge(String.valueOf(e.getMessage()));
         }
@@ -260,7 +264,7 @@ final class KineTable {
 
     /** @return the index of the next parameter */
     private int bind(PreparedStatement statement, KeyRange range, long at) throws SQLException {
-        Names.Range wanted = names.range(range);
+        KeyNames.Range wanted = names.range(range);
         int place = 1;
         statement.setString(place++, wanted.from());
         if (wanted.to() != null) {
@@ -312,7 +316,7 @@ final class KineTable {
             while (found.next()) {
                 seen++;
                 last = found.getLong(1);
-                if (!Names.isReserved(found.getString(2))) {
+                if (!KeyNames.isReserved(found.getString(2))) {
                     rows.add(row(found, null, true));
                 }
             }
@@ -405,12 +409,12 @@ final class KineTable {
 
     /** Inserts K3s's initial row, so that a new store is at revision 1, as in etcd. */
     void beginHistory() throws SQLException {
-        insert(Row.creation(newest() + 1, Key.of(Names.COMPACTED), Bytes.EMPTY, 0, null), Names.COMPACTED);
+        insert(Row.creation(newest() + 1, Key.of(KeyNames.COMPACTED), Bytes.EMPTY, 0, null), KeyNames.COMPACTED);
     }
 
     /** Inserts a gap row with the last of the skipped IDs, as K3s does. */
     void insertGap(long id) throws SQLException {
-        String name = Names.GAP + id;
+        String name = KeyNames.GAP + id;
         insert(new Row(id, Key.of(name), false, true, 0, 0, 0, Bytes.EMPTY, null), name);
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.sql;
 
-import io.kvorum.pki.AnyServerTrust;
 import io.kvorum.pki.Identity;
+import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
@@ -47,6 +47,6 @@ public final class PostgresTls extends WrappedFactory {
         if (authority != null) {
             return new TrustManager[] {Trust.in(Pem.certificates(Path.of(authority)))};
         }
-        return mode.startsWith("verify") ? null : new TrustManager[] {new AnyServerTrust()};
+        return mode.startsWith("verify") ? null : new TrustManager[] {new InsecureTrustManager()};
     }
 }

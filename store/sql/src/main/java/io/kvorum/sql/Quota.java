@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-import io.kvorum.sql.Facts.Fact;
+import io.kvorum.sql.MetadataTables.Fact;
 import io.kvorum.store.StoreException;
 import java.sql.SQLException;
 import java.util.List;
@@ -25,7 +25,7 @@ final class Quota {
     }
 
     /** @throws StoreException.Full if no key may be written; the transaction then raises the alarm */
-    void refuseWhenFull(Turn turn) throws SQLException {
+    void refuseWhenFull(BatchTransaction turn) throws SQLException {
         if (quotaBytes == SqlSettings.NO_QUOTA) {
             return;
         }

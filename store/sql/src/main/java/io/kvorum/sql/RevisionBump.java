@@ -10,14 +10,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param seen the change that the database must contain
  */
-record RevisionBump(SeenChange seen) implements Turn.Work<Long> {
+record RevisionBump(SeenChange seen) implements BatchTransaction.Work<Long> {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionBump.class);
     /** Other servers may have seen more than this one. */
     private static final long DISTANCE = 1_000_000;
 
     /** @return the newest revision now */
     @Override
-    public Long in(Turn turn) throws SQLException {
+    public Long in(BatchTransaction turn) throws SQLException {
         if (seen.isMissing(turn.table(), turn.compacted())) {
             long found = turn.newest();
             turn.skipTo(Math.max(found, seen.revision()) + DISTANCE);

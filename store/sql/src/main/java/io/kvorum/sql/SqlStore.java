@@ -3,15 +3,15 @@ package io.kvorum.sql;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.ReadBudget;
-import io.kvorum.sql.Facts.Fact;
-import io.kvorum.store.Answered;
+import io.kvorum.sql.MetadataTables.Fact;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.LeadershipListeners;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.StoreStatus;
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * The store on kine's table in a SQL database, compatible with K3s. Thread-safe.
  *
  * <pre>
- *   writes: callers -> {@link Writer} (one thread, one transaction for all queued writes) -> {@link Feed} -> watchers
- *   reads:  callers -> {@link Readers} (a few connections)
- *   other servers' writes: {@link ChangeTail} -> {@link Feed} -> watchers
+ *   writes: callers -> {@link Writer} (one thread, one transaction for all queued writes) -> {@link ChangeFeed} -> watchers
+ *   reads:  callers -> {@link ReaderPool} (a few connections)
+ *   other servers' writes: {@link ChangeTail} -> {@link ChangeFeed} -> watchers
  * </pre>
  */
 public final class SqlStore implements Store {
@@ -39,11 +39,11 @@ public final class SqlStore implements Store {
     private final InstantSource clock;
     private final Dialect dialect;
     private final Database database;
-    private final Feed feed;
+    private final ChangeFeed feed;
     private final Writer writer;
     private final LeadershipListeners listeners = new LeadershipListeners();
     private final Election election;
-    private final Upkeep upkeep;
+    private final TableMaintenance upkeep;
     private final ChangeTail changeTail;
 
     /** @param table with the connection that will write, the table being there */
@@ -52,11 +52,11 @@ public final class SqlStore implements Store {
         this.clock = clock;
         dialect = table.dialect();
         database = new Database(dialect, settings, clock);
-        feed = new Feed(database, settings, table.newest(), table.compacted());
+        feed = new ChangeFeed(database, settings, table.newest(), table.compacted());
         table.connection().commit();
         writer = new Writer(table, database, feed, clock, settings);
         election = new Election(writer, listeners, System::nanoTime, dialect.isShared());
-        upkeep = new Upkeep(new Sweep(database, writer), writer, election);
+        upkeep = new TableMaintenance(new CompactionSweep(database, writer), writer, election);
         changeTail = new ChangeTail(dialect, feed, writer);
     }
 
@@ -105,7 +105,7 @@ public final class SqlStore implements Store {
             for (String text : table.dialect().schema()) {
                 statement.execute(text);
             }
-            for (String text : Facts.SCHEMA) {
+            for (String text : MetadataTables.SCHEMA) {
                 statement.execute(text);
             }
         }
@@ -131,13 +131,13 @@ public final class SqlStore implements Store {
         return database.read(table -> new DatabaseStatus(
                 status(),
                 dialect.sizeBytes(table.connection()),
-                Math.max(0, feed.compacted() - 1 - new Facts(table).read(Fact.SWEPT))));
+                Math.max(0, feed.compacted() - 1 - new MetadataTables(table).read(Fact.SWEPT))));
     }
 
     /** Returns true if the quota was exceeded, so that puts are rejected until {@link #endAlarm}. */
     public boolean isAlarmOn() {
         return settings.quotaBytes() != SqlSettings.NO_QUOTA
-                && database.read(table -> new Facts(table).read(Fact.NO_SPACE)) != 0;
+                && database.read(table -> new MetadataTables(table).read(Fact.NO_SPACE)) != 0;
     }
 
     /** Disarms the alarm. The next put raises it again if the quota is still exceeded. */
@@ -167,17 +167,17 @@ public final class SqlStore implements Store {
     }
 
     @Override
-    public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+    public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
         if (consistency == Consistency.LINEARIZABLE) {
             readBarrier();
         }
-        Read<Answer.OfRange> read = read(range.at(), (table, at) -> {
+        Read<OperationResult.OfRange> read = read(range.at(), (table, at) -> {
             if (!range.range().isSingle()) {
                 table.charge(range, at, new ReadBudget());
             }
             return table.range(range, at);
         });
-        return new Answered<>(read.newest(), read.result());
+        return new Revisioned<>(read.newest(), read.result());
     }
 
     @Override
@@ -217,7 +217,7 @@ public final class SqlStore implements Store {
     }
 
     @Override
-    public Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
+    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
         database.refuseIfStopped();
         long bytes = TxnSize.bytes(txn);
         if (bytes > settings.maxRequestBytes()) {
@@ -251,7 +251,7 @@ public final class SqlStore implements Store {
     @Override
     public Revision readBarrier(Duration patience) {
         return dialect.isShared()
-                ? new PatientCall<>(this::readBarrier).await(patience, database::awaySince)
+                ? new BackgroundCall<>(this::readBarrier).await(patience, database::awaySince)
                 : readBarrier();
     }
 

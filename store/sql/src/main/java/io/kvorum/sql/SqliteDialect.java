@@ -55,13 +55,13 @@ class SqliteDialect implements Dialect {
     private static final String INDEX = "kine_name_prev_revision_uindex";
 
     private final Path file;
-    private final SqliteLog log;
-    private final SqliteIdCount idCount = new SqliteIdCount();
+    private final SqliteWal log;
+    private final SqliteSequence idCount = new SqliteSequence();
     private final SqliteCheckpoints checkpoints;
 
     SqliteDialect(Path file) {
         this.file = file;
-        this.log = new SqliteLog(file);
+        this.log = new SqliteWal(file);
         this.checkpoints = new SqliteCheckpoints(this::connect, log::syncDatabase, CHECKPOINT_BYTES);
     }
 

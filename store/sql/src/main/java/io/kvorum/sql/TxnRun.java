@@ -3,10 +3,10 @@ package io.kvorum.sql;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.mvcc.TxnRules;
 import io.kvorum.store.StoreException;
@@ -53,7 +53,7 @@ final class TxnRun {
      * @param rows the written rows, ordered by ID
      * @param newest the ID of the table's last row afterwards
      */
-    record Done(Answer.OfTxn answer, List<Row> rows, long newest) {}
+    record Done(OperationResult.OfTxn answer, List<Row> rows, long newest) {}
 
     /** @throws StoreException if the transaction is rejected; nothing is written then */
     Done run(Operation.Txn txn) throws SQLException {
@@ -66,7 +66,7 @@ final class TxnRun {
         refuseTwice(isPutIn(deleted.stream().filter(range -> range.end() != null)));
         writesTwice = isPutIn(deleted.stream());
         giveIds(writes);
-        Answer.OfTxn answer = run(path);
+        OperationResult.OfTxn answer = run(path);
         written.sort((one, other) -> Long.compare(one.id(), other.id()));
         return new Done(answer, written, newest + written.size());
     }
@@ -214,8 +214,8 @@ final class TxnRun {
         }
     }
 
-    private Answer.OfTxn run(Path path) throws SQLException {
-        List<Answer> answers = new ArrayList<>();
+    private OperationResult.OfTxn run(Path path) throws SQLException {
+        List<OperationResult> answers = new ArrayList<>();
         int nested = 0;
         for (Operation operation : path.branch()) {
             answers.add(
@@ -226,11 +226,11 @@ final class TxnRun {
                         case Operation.Txn ignored -> run(path.nested().get(nested++));
                     });
         }
-        return new Answer.OfTxn(path.succeeds(), answers);
+        return new OperationResult.OfTxn(path.succeeds(), answers);
     }
 
     /** A range without an explicit revision sees the transaction's earlier writes. */
-    private Answer.OfRange range(Operation.Range range) throws SQLException {
+    private OperationResult.OfRange range(Operation.Range range) throws SQLException {
         if (!range.at().equals(Revision.ZERO)) {
             return rows.inserted().range(range, range.at().value());
         }
@@ -239,7 +239,7 @@ final class TxnRun {
                 : rows.inserted().range(range, KineTable.NEWEST);
     }
 
-    private Answer.OfPut put(Operation.Put put) throws SQLException {
+    private OperationResult.OfPut put(Operation.Put put) throws SQLException {
         Row last = last(put.key());
         Row previous = last == null || last.isDeletion() ? null : last;
         long id = writesTwice ? nextId() : ids.getOrDefault(put.key(), 0L);
@@ -250,10 +250,10 @@ final class TxnRun {
                 previous == null
                         ? Row.creation(id, put.key(), put.value(), ttlSeconds, last)
                         : previous.replacedBy(id, put.keepsValue() ? previous.value() : put.value(), ttlSeconds));
-        return new Answer.OfPut(put.wantsPrevious() && previous != null ? previous.toKeyValue() : null);
+        return new OperationResult.OfPut(put.wantsPrevious() && previous != null ? previous.toKeyValue() : null);
     }
 
-    private Answer.OfDelete delete(Operation.DeleteRange delete) throws SQLException {
+    private OperationResult.OfDelete delete(Operation.DeleteRange delete) throws SQLException {
         List<KeyValue> previous = new ArrayList<>();
         long deleted = 0;
         for (Key key : keysIn(delete.range())) {
@@ -266,7 +266,7 @@ final class TxnRun {
                 deleted++;
             }
         }
-        return new Answer.OfDelete(deleted, delete.wantsPrevious() ? previous : List.of());
+        return new OperationResult.OfDelete(deleted, delete.wantsPrevious() ? previous : List.of());
     }
 
     private long nextId() {

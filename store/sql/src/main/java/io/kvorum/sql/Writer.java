@@ -31,12 +31,12 @@ final class Writer implements AutoCloseable {
 
     private final Dialect dialect;
     private final Database database;
-    private final Feed feed;
+    private final ChangeFeed feed;
     private final Commits commits;
     private final InstantSource clock;
     private final Duration deadline;
     private final Quota quota;
-    private final BlockingQueue<WaitingWrite<?>> queue;
+    private final BlockingQueue<PendingWrite<?>> queue;
     private final Thread thread = Thread.ofPlatform().name("sql-writer").unstarted(this::run);
     private volatile boolean isClosed;
     /** Null while there is no connection. This and the following fields are used only by the writing thread. */
@@ -54,7 +54,7 @@ final class Writer implements AutoCloseable {
     private boolean hasReconnected;
 
     /** @param table has a connection without auto-commit; the writer closes it */
-    Writer(KineTable table, Database database, Feed feed, InstantSource clock, SqlSettings settings) {
+    Writer(KineTable table, Database database, ChangeFeed feed, InstantSource clock, SqlSettings settings) {
         this.table = table;
         this.dialect = table.dialect();
         this.database = database;
@@ -74,13 +74,13 @@ final class Writer implements AutoCloseable {
     }
 
     /** Writes, and returns when that is on stable storage. */
-    <T> T write(Turn.Work<T> work) {
+    <T> T write(BatchTransaction.Work<T> work) {
         return write(work, deadline);
     }
 
     /** @param patience the time after which the write is abandoned, unless it has started */
-    <T> T write(Turn.Work<T> work, Duration patience) {
-        WaitingWrite<T> waiting = new WaitingWrite<>(work);
+    <T> T write(BatchTransaction.Work<T> work, Duration patience) {
+        PendingWrite<T> waiting = new PendingWrite<>(work);
         if (isClosed) {
             throw closed();
         }
@@ -105,7 +105,7 @@ final class Writer implements AutoCloseable {
     }
 
     private void run() {
-        List<WaitingWrite<?>> group = new ArrayList<>();
+        List<PendingWrite<?>> group = new ArrayList<>();
         while (!isClosed) {
             try {
                 gather(group);
@@ -143,13 +143,13 @@ final class Writer implements AutoCloseable {
      * Waits briefly for clients that just got a response and will write again. Otherwise, every second sync of a slow disk would serve
      * only the fastest client.
      */
-    private void gather(List<WaitingWrite<?>> group) throws InterruptedException {
+    private void gather(List<PendingWrite<?>> group) throws InterruptedException {
         group.add(queue.take());
         int most = share(1 + queue.size() + commits.clients());
         queue.drainTo(group, most - 1);
         long deadline = System.nanoTime() + lastTookNanos / PATIENCE;
         while (group.size() < Math.min(lastSize, most)) {
-            WaitingWrite<?> next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            PendingWrite<?> next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (next == null) {
                 return;
             }
@@ -163,8 +163,8 @@ final class Writer implements AutoCloseable {
         return clients < MANY || dialect.isShared() ? MOST_AT_ONCE : Math.min(MOST_AT_ONCE, (clients + 1) / 2);
     }
 
-    private void writeTogether(List<WaitingWrite<?>> group) {
-        if (group.stream().allMatch(WaitingWrite::isGivenUp)) {
+    private void writeTogether(List<PendingWrite<?>> group) {
+        if (group.stream().allMatch(PendingWrite::isGivenUp)) {
             return;
         }
         try {
@@ -196,10 +196,10 @@ final class Writer implements AutoCloseable {
         return now;
     }
 
-    private void write(List<WaitingWrite<?>> group, KineTable now) throws SQLException {
+    private void write(List<PendingWrite<?>> group, KineTable now) throws SQLException {
         dialect.beginWriting(now.connection());
         boolean mustLook = isUnsure || dialect.isShared();
-        Turn turn = new Turn(
+        BatchTransaction turn = new BatchTransaction(
                 now, quota, clock.millis(), mustLook ? now.newest() : newest, mustLook ? now.compacted() : compacted);
         if (dialect.isRemote()) {
             turn.readAhead(keys(group));
@@ -207,7 +207,7 @@ final class Writer implements AutoCloseable {
         if (dialect.isShared() && (hasReconnected || turn.newest() < feed.newest())) {
             skipLostRevisions(turn);
         }
-        for (WaitingWrite<?> waiting : group) {
+        for (PendingWrite<?> waiting : group) {
             if (!waiting.isGivenUp()) {
                 waiting.run(turn);
             }
@@ -228,16 +228,16 @@ final class Writer implements AutoCloseable {
     }
 
     /** Before any client's write can reuse a revision. */
-    private void skipLostRevisions(Turn turn) throws SQLException {
+    private void skipLostRevisions(BatchTransaction turn) throws SQLException {
         Optional<SeenChange> seen = feed.lastSeen();
         if (seen.isPresent()) {
             new RevisionBump(seen.get()).in(turn);
         }
     }
 
-    private static Set<Key> keys(List<WaitingWrite<?>> group) {
+    private static Set<Key> keys(List<PendingWrite<?>> group) {
         Set<Key> keys = new LinkedHashSet<>();
-        for (WaitingWrite<?> waiting : group) {
+        for (PendingWrite<?> waiting : group) {
             if (!waiting.isGivenUp()) {
                 keys.addAll(waiting.keys());
             }
@@ -246,7 +246,7 @@ final class Writer implements AutoCloseable {
     }
 
     /** @return false if the outcome is unknown, which has then been reported to the group */
-    private boolean commit(List<WaitingWrite<?>> group, KineTable now) throws SQLException {
+    private boolean commit(List<PendingWrite<?>> group, KineTable now) throws SQLException {
         try {
             now.connection().commit();
             return true;
@@ -289,7 +289,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    private static void tellAll(List<WaitingWrite<?>> group, StoreException reason) {
+    private static void tellAll(List<PendingWrite<?>> group, StoreException reason) {
         group.forEach(waiting -> waiting.fail(reason));
     }
 
@@ -298,14 +298,14 @@ final class Writer implements AutoCloseable {
     public void close() {
         isClosed = true;
         // wakes the thread; a full queue does so too
-        queue.offer(new WaitingWrite<>(Turn::newest));
+        queue.offer(new PendingWrite<>(BatchTransaction::newest));
         try {
             thread.join(deadline);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         commits.close();
-        List<WaitingWrite<?>> left = new ArrayList<>();
+        List<PendingWrite<?>> left = new ArrayList<>();
         queue.drainTo(left);
         tellAll(left, closed());
     }

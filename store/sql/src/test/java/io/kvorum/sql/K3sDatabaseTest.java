@@ -119,7 +119,7 @@ class K3sDatabaseTest implements StoreCalls {
         try (K3sDatabase k3s = K3sDatabase.open(left.file())) {
             k3s.row("/registry/pods/d", 1, 0, 0, 0, 0, "d1", null);
             assertThat(Long.parseLong(k3s.texts("SELECT MAX(id) FROM kine").getFirst()))
-                    .isBetween(newest + 1, newest + SqliteIdCount.MOST_AHEAD + 1);
+                    .isBetween(newest + 1, newest + SqliteSequence.MOST_AHEAD + 1);
         }
         datastore = left;
         open();

@@ -14,11 +14,11 @@ import java.util.random.RandomGeneratorFactory;
 
 /** Clients that each write sequentially on a dedicated thread. Not thread-safe. */
 final class BlockingClients {
-    private final ProcessFigures server;
+    private final ProcessStats server;
     private final Write write;
 
     /** @param server the process under test */
-    BlockingClients(ProcessFigures server, Write write) {
+    BlockingClients(ProcessStats server, Write write) {
         this.server = server;
         this.write = write;
     }
@@ -82,7 +82,7 @@ final class BlockingClients {
         Latencies latencies = new Latencies();
         long next = System.nanoTime();
         while (!window.isOver(next)) {
-            Patience.pause(Duration.ofNanos(next - System.nanoTime()));
+            Waits.pause(Duration.ofNanos(next - System.nanoTime()));
             long sent = System.nanoTime();
             write.run(random);
             long now = System.nanoTime();

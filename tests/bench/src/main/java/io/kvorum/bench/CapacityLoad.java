@@ -159,7 +159,7 @@ public final class CapacityLoad {
             if (attempt == ATTEMPTS) {
                 throw new IOException("POST %s failed %d times".formatted(path, ATTEMPTS));
             }
-            Patience.pause(Duration.ofSeconds(1));
+            Waits.pause(Duration.ofSeconds(1));
         }
     }
 

@@ -27,19 +27,19 @@ final class Certificates {
         this.maker = maker;
     }
 
-    static Path certificate(Seat seat) {
+    static Path certificate(MemberLocation seat) {
         return seat.certificates().resolve(seat.name() + ".crt");
     }
 
-    static Path key(Seat seat) {
+    static Path key(MemberLocation seat) {
         return seat.certificates().resolve(seat.name() + ".key");
     }
 
-    static Path authority(Seat seat) {
+    static Path authority(MemberLocation seat) {
         return seat.certificates().resolve("ca.crt");
     }
 
-    void equip(List<Seat> seats) {
+    void equip(List<MemberLocation> seats) {
         String cluster =
                 seats.stream().map(seat -> seat.name() + "=" + seat.peerUrl()).collect(Collectors.joining(","));
         List<String> command = List.of(
@@ -50,7 +50,7 @@ final class Certificates {
                 "--initial-cluster",
                 cluster,
                 "--initial-cluster-token",
-                Rival.TOKEN);
+                SystemUnderTest.TOKEN);
         try {
             Process process = new ProcessBuilder(command).inheritIO().start();
             if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {

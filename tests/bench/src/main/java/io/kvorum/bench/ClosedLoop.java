@@ -33,7 +33,12 @@ final class ClosedLoop {
 
     /** @param meter read at the start and at the end of the window */
     static <T> Outcome<T> run(
-            Workload workload, int clients, Wires.Bundle wires, Duration lead, Duration length, Supplier<T> meter) {
+            Workload workload,
+            int clients,
+            MemberChannels.Bundle wires,
+            Duration lead,
+            Duration length,
+            Supplier<T> meter) {
         ClosedLoop loop = new ClosedLoop(Window.in(lead, length), clients);
         try (ScheduledExecutorService retries = Executors.newSingleThreadScheduledExecutor()) {
             for (int i = 0; i < clients; i++) {
@@ -70,13 +75,13 @@ final class ClosedLoop {
         }
     }
 
-    private final class Client implements Caller.Ending {
-        private final Caller caller;
+    private final class Client implements LoadClient.Ending {
+        private final LoadClient caller;
         private final ScheduledExecutorService retries;
         private final Latencies latencies = new Latencies();
         private long sent;
 
-        private Client(Caller caller, ScheduledExecutorService retries) {
+        private Client(LoadClient caller, ScheduledExecutorService retries) {
             this.caller = caller;
             this.retries = retries;
         }

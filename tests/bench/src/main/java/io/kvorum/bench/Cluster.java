@@ -22,18 +22,18 @@ final class Cluster implements AutoCloseable {
     private static final Duration SETTLING = Duration.ofMinutes(2);
     private static final long CALL_MILLIS = 1500;
 
-    private final Rival rival;
-    private final Quota quota;
-    private final List<Seat> seats;
+    private final SystemUnderTest rival;
+    private final CpuQuota quota;
+    private final List<MemberLocation> seats;
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<ManagedChannel> channels;
 
-    Cluster(Rival rival, List<Seat> seats, Wires wires) {
-        this(rival, new Quota.None(), seats, wires);
+    Cluster(SystemUnderTest rival, List<MemberLocation> seats, MemberChannels wires) {
+        this(rival, new CpuQuota.None(), seats, wires);
     }
 
     /** @param quota the members' combined CPU limit; closed with the cluster */
-    Cluster(Rival rival, Quota quota, List<Seat> seats, Wires wires) {
+    Cluster(SystemUnderTest rival, CpuQuota quota, List<MemberLocation> seats, MemberChannels wires) {
         this.rival = rival;
         this.quota = quota;
         this.seats = List.copyOf(seats);
@@ -41,17 +41,17 @@ final class Cluster implements AutoCloseable {
     }
 
     void start() {
-        for (Seat seat : seats) {
+        for (MemberLocation seat : seats) {
             members.add(MemberProcess.start(quota.bind(rival.command(seat, seats)), seat.folder()));
         }
         awaitLeader();
     }
 
-    Rival rival() {
+    SystemUnderTest rival() {
         return rival;
     }
 
-    Seat seat(int member) {
+    MemberLocation seat(int member) {
         return seats.get(member);
     }
 
@@ -63,20 +63,20 @@ final class Cluster implements AutoCloseable {
         return channels.get(member);
     }
 
-    List<ProcessFigures> figures() {
+    List<ProcessStats> figures() {
         return members.stream().map(MemberProcess::figures).toList();
     }
 
     double cpuSeconds() {
-        return figures().stream().mapToDouble(ProcessFigures::cpuSeconds).sum();
+        return figures().stream().mapToDouble(ProcessStats::cpuSeconds).sum();
     }
 
     double compilerSeconds() {
-        return figures().stream().mapToDouble(ProcessFigures::compilerSeconds).sum();
+        return figures().stream().mapToDouble(ProcessStats::compilerSeconds).sum();
     }
 
     long writtenBytes() {
-        return figures().stream().mapToLong(ProcessFigures::writtenBytes).sum();
+        return figures().stream().mapToLong(ProcessStats::writtenBytes).sum();
     }
 
     void pause() {
@@ -90,7 +90,7 @@ final class Cluster implements AutoCloseable {
 
     /** Returns the leader, once all members agree on it and it accepts a write. */
     int awaitLeader() {
-        return Patience.until(SETTLING, () -> rival.name() + " has no leader", () -> {
+        return Waits.until(SETTLING, () -> rival.name() + " has no leader", () -> {
             Optional<Integer> leader = leader();
             return leader.filter(this::writes);
         });
@@ -150,7 +150,7 @@ final class Cluster implements AutoCloseable {
 
     /** Transfers leadership to this member, so that every measurement has the same leader. */
     void lead(int wanted) {
-        var _ = Patience.until(SETTLING, () -> rival.name() + " does not move its leader", () -> {
+        var _ = Waits.until(SETTLING, () -> rival.name() + " does not move its leader", () -> {
             int leader = awaitLeader();
             if (leader == wanted) {
                 return Optional.of(leader);
@@ -199,7 +199,7 @@ final class Cluster implements AutoCloseable {
                         seats.get(member).folder()));
         int leader = awaitLeader();
         long newest = status(leader).orElseThrow().getRaftIndex();
-        var _ = Patience.until(
+        var _ = Waits.until(
                 SETTLING,
                 () -> rival.name() + " does not catch up",
                 () -> status(member)

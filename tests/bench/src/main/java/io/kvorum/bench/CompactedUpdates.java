@@ -85,13 +85,13 @@ final class CompactedUpdates {
         long next = System.nanoTime() + interval.toNanos();
         Revision kept = store.status().revision();
         while (!window.isOver(next)) {
-            Patience.pause(Duration.ofNanos(next - System.nanoTime()));
+            Waits.pause(Duration.ofNanos(next - System.nanoTime()));
             long began = System.nanoTime();
             store.compact(kept);
             kept = store.status().revision();
             next += interval.toNanos();
             while (store.databaseStatus().compactionLag() > 0 && System.nanoTime() < next) {
-                Patience.pause(LOOK);
+                Waits.pause(LOOK);
             }
             removed.add(Duration.ofNanos(System.nanoTime() - began));
         }

@@ -30,8 +30,9 @@ public final class DatabaseServers {
 
     public static void main(String[] arguments) throws IOException {
         Path results = Files.createDirectories(Path.of(arguments[0])).resolve("database-servers.md");
-        List<String> lines = new ArrayList<>(
-                Surroundings.here(InstantSource.system().instant(), "full").lines());
+        List<String> lines =
+                new ArrayList<>(BenchmarkEnvironment.here(InstantSource.system().instant(), "full")
+                        .lines());
         lines.add("- CPU time and bytes to disk exclude the database server");
         lines.add("");
         lines.add("| puts | clients | |");

@@ -2,7 +2,7 @@ package io.kvorum.bench;
 
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.EngineConfig;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.wire.PeerSecurity;
@@ -50,12 +50,13 @@ public final class Datastores {
             Files.writeString(results, table);
             System.out.println(table + "written to " + results);
         } finally {
-            Folders.delete(folder);
+            Directories.delete(folder);
         }
     }
 
     private String run() throws IOException {
-        Surroundings surroundings = Surroundings.here(InstantSource.system().instant(), isQuick ? "--quick" : "full");
+        BenchmarkEnvironment surroundings =
+                BenchmarkEnvironment.here(InstantSource.system().instant(), isQuick ? "--quick" : "full");
         try (SqlStore sqlite = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
                 Store etcd = embedded()) {
             return String.join("\n", surroundings.lines())

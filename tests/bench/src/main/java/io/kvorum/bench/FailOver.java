@@ -50,7 +50,7 @@ final class FailOver {
             if (written(channel, ATTEMPT_MILLIS)) {
                 first.complete(System.nanoTime());
             } else {
-                Patience.pause(Duration.ofMillis(5));
+                Waits.pause(Duration.ofMillis(5));
             }
         }
     }

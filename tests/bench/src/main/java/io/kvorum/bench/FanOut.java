@@ -48,7 +48,7 @@ final class FanOut {
     }
 
     static <T> ClosedLoop.Outcome<T> run(
-            int watchers, Wires.Bundle wires, Duration lead, Duration length, Supplier<T> meter) {
+            int watchers, MemberChannels.Bundle wires, Duration lead, Duration length, Supplier<T> meter) {
         FanOut fan = new FanOut(watchers);
         fan.subscribe(wires);
         KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(wires.of(0));
@@ -72,7 +72,7 @@ final class FanOut {
                 Latencies.merged(parts), seconds, lost, lost == 0 ? "" : fan.whyLost, before, after);
     }
 
-    private void subscribe(Wires.Bundle wires) {
+    private void subscribe(MemberChannels.Bundle wires) {
         int perStream = watchers / wires.channels().size();
         for (var channel : wires.channels()) {
             Stream stream = new Stream();

@@ -10,7 +10,7 @@ final class JsonReport {
 
     private JsonReport() {}
 
-    static String json(Results results, Surroundings surroundings) {
+    static String json(Results results, BenchmarkEnvironment surroundings) {
         ObjectNode root = MAPPER.createObjectNode();
         ObjectNode place = root.putObject("surroundings");
         surroundings.facts().forEach(place::put);
@@ -22,7 +22,7 @@ final class JsonReport {
     private static ObjectNode side(Results results, Results.Side side) {
         ObjectNode node = MAPPER.createObjectNode();
         ObjectNode load = node.putObject("load");
-        for (Cell cell : results.cells()) {
+        for (Scenario cell : results.cells()) {
             ArrayNode rounds = load.putArray(cell.title());
             side.rounds(cell).forEach(figures -> rounds.add(node(figures)));
         }
@@ -35,7 +35,7 @@ final class JsonReport {
         return node;
     }
 
-    private static ObjectNode node(Figures figures) {
+    private static ObjectNode node(Measurements figures) {
         return MAPPER.createObjectNode()
                 .put("perSecond", figures.perSecond())
                 .put("p50Millis", figures.p50Millis())
@@ -49,7 +49,7 @@ final class JsonReport {
                 .put("errors", figures.errors());
     }
 
-    private static ObjectNode node(Idle idle) {
+    private static ObjectNode node(IdleUsage idle) {
         return MAPPER.createObjectNode()
                 .put("leaderCpuPercent", idle.leaderPercent())
                 .put("followerCpuPercent", idle.followerPercent())

@@ -9,7 +9,7 @@ import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps one lease alive over one stream; the first call grants the lease. Not thread-safe. */
-final class KeepAlives implements Caller {
+final class KeepAlives implements LoadClient {
     private final LeaseGrpc.LeaseStub leases;
     private long lease;
     private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;

@@ -117,46 +117,46 @@ public final class Main {
         return settings.equals(Settings.QUICK);
     }
 
-    private Surroundings surroundings(double quota) {
-        return Surroundings.here(
+    private BenchmarkEnvironment surroundings(double quota) {
+        return BenchmarkEnvironment.here(
                 InstantSource.system().instant(), ETCD, isSecured, quota, isQuick() ? "--quick" : "full");
     }
 
     /** Measures the cold start of each system in turn. */
     private void runFresh(String name, double quota) {
         say(name + ": kvorum, then etcd, from their first second on");
-        Surroundings surroundings = surroundings(quota);
-        List<FreshStart.Stage> stages = FreshStart.stages(isQuick());
-        Results found = Results.of(stages.stream().map(FreshStart.Stage::cell).toList());
-        List<Seat> ours = seats("kvorum-" + name, 1);
-        List<Seat> theirs = seats("etcd-" + name, 2);
+        BenchmarkEnvironment surroundings = surroundings(quota);
+        List<ColdStart.Stage> stages = ColdStart.stages(isQuick());
+        Results found = Results.of(stages.stream().map(ColdStart.Stage::cell).toList());
+        List<MemberLocation> ours = seats("kvorum-" + name, 1);
+        List<MemberLocation> theirs = seats("etcd-" + name, 2);
         Optional<SslContext> tls = secure(List.of(ours, theirs));
-        try (Wires wires = new Wires(tls)) {
-            FreshStart start = new FreshStart(wires, stages);
+        try (MemberChannels wires = new MemberChannels(tls)) {
+            ColdStart start = new ColdStart(wires, stages);
             warmUpLoad(wires, theirs);
             for (int run = 0; run < runs; run++) {
                 fresh(
                         start,
                         found.ours(),
-                        () -> new Cluster(new Rival.Ours(member), Quota.of("kvorum", quota), ours, wires));
+                        () -> new Cluster(new SystemUnderTest.Ours(member), CpuQuota.of("kvorum", quota), ours, wires));
                 ours.forEach(seat -> deleteData(seat.folder()));
                 fresh(
                         start,
                         found.theirs(),
-                        () -> new Cluster(new Rival.Etcd(ETCD), Quota.of("etcd", quota), theirs, wires));
+                        () -> new Cluster(new SystemUnderTest.Etcd(ETCD), CpuQuota.of("etcd", quota), theirs, wires));
                 theirs.forEach(seat -> deleteData(seat.folder()));
             }
         }
         write(
                 name.equals("weak") ? "etcd" : "etcd-" + name,
-                FreshReport.markdown(found, surroundings),
+                ColdStartReport.markdown(found, surroundings),
                 JsonReport.json(found, surroundings));
     }
 
     private void runSustained() {
-        List<Seat> seats = seats("kvorum", 1);
-        try (Wires wires = new Wires(secure(List.of(seats)));
-                Cluster cluster = new Cluster(new Rival.Ours(member), seats, wires)) {
+        List<MemberLocation> seats = seats("kvorum", 1);
+        try (MemberChannels wires = new MemberChannels(secure(List.of(seats)));
+                Cluster cluster = new Cluster(new SystemUnderTest.Ours(member), seats, wires)) {
             Thread ending = endingOf(List.of(cluster));
             new SustainedLoad(cluster, wires).run().forEach(Main::say);
             Runtime.getRuntime().removeShutdownHook(ending);
@@ -164,12 +164,12 @@ public final class Main {
     }
 
     /** Warms up the load generator's JVM, which would otherwise penalize the first system measured. */
-    private void warmUpLoad(Wires wires, List<Seat> seats) {
+    private void warmUpLoad(MemberChannels wires, List<MemberLocation> seats) {
         say("warm-up of the load");
-        try (Cluster cluster = new Cluster(new Rival.Etcd(ETCD), seats, wires)) {
+        try (Cluster cluster = new Cluster(new SystemUnderTest.Etcd(ETCD), seats, wires)) {
             Thread ending = endingOf(List.of(cluster));
             cluster.start();
-            FreshStart.warmUpLoad(cluster, wires);
+            ColdStart.warmUpLoad(cluster, wires);
             Runtime.getRuntime().removeShutdownHook(ending);
         }
         seats.forEach(seat -> deleteData(seat.folder()));
@@ -183,7 +183,7 @@ public final class Main {
         }
     }
 
-    private void fresh(FreshStart start, Results.Side side, Supplier<Cluster> rival) {
+    private void fresh(ColdStart start, Results.Side side, Supplier<Cluster> rival) {
         try (Cluster cluster = rival.get()) {
             Thread ending = endingOf(List.of(cluster));
             start.measure(side, cluster);
@@ -202,15 +202,16 @@ public final class Main {
     }
 
     private void runSteady() {
-        Surroundings surroundings = surroundings(0);
-        List<Seat> ours = seats("kvorum", 1);
-        List<Seat> theirs = seats("etcd", 2);
+        BenchmarkEnvironment surroundings = surroundings(0);
+        List<MemberLocation> ours = seats("kvorum", 1);
+        List<MemberLocation> theirs = seats("etcd", 2);
         Optional<SslContext> tls = secure(List.of(ours, theirs));
-        Results found = Results.of(
-                Cell.all().stream().filter(cell -> cell.kind().startsWith(only)).toList());
-        try (Wires wires = new Wires(tls);
-                Cluster kvorum = new Cluster(new Rival.Ours(member), ours, wires);
-                Cluster etcd = new Cluster(new Rival.Etcd(ETCD), theirs, wires)) {
+        Results found = Results.of(Scenario.all().stream()
+                .filter(cell -> cell.kind().startsWith(only))
+                .toList());
+        try (MemberChannels wires = new MemberChannels(tls);
+                Cluster kvorum = new Cluster(new SystemUnderTest.Ours(member), ours, wires);
+                Cluster etcd = new Cluster(new SystemUnderTest.Etcd(ETCD), theirs, wires)) {
             Thread ending = endingOf(List.of(kvorum, etcd));
             kvorum.start();
             etcd.start();
@@ -223,17 +224,18 @@ public final class Main {
     }
 
     private void train() {
-        List<Seat> seats = seats("kvorum", 3);
-        try (Wires wires = new Wires(secure(List.of(seats)));
-                Cluster trainees = new Cluster(new Rival.Trainees(member, results.toAbsolutePath()), seats, wires)) {
+        List<MemberLocation> seats = seats("kvorum", 3);
+        try (MemberChannels wires = new MemberChannels(secure(List.of(seats)));
+                Cluster trainees =
+                        new Cluster(new SystemUnderTest.Trainees(member, results.toAbsolutePath()), seats, wires)) {
             Thread ending = Thread.ofPlatform().unstarted(trainees::stop);
             Runtime.getRuntime().addShutdownHook(ending);
-            new Training(trainees, wires).run();
+            new AotTraining(trainees, wires).run();
             Runtime.getRuntime().removeShutdownHook(ending);
         }
     }
 
-    private Optional<SslContext> secure(List<List<Seat>> clusters) {
+    private Optional<SslContext> secure(List<List<MemberLocation>> clusters) {
         if (!isSecured) {
             return Optional.empty();
         }
@@ -242,9 +244,9 @@ public final class Main {
         return Optional.of(certificates.client());
     }
 
-    private List<Seat> seats(String rival, int network) {
+    private List<MemberLocation> seats(String rival, int network) {
         return IntStream.rangeClosed(1, 3)
-                .mapToObj(i -> new Seat(
+                .mapToObj(i -> new MemberLocation(
                         rival + "-" + i,
                         "127.77." + network + "." + i,
                         folder.resolve(rival + "-" + i),
@@ -253,22 +255,22 @@ public final class Main {
                 .toList();
     }
 
-    private void measure(Results found, Cluster ours, Cluster theirs, Wires wires) {
-        Arena arena = new Arena(List.of(ours, theirs), wires, settings);
+    private void measure(Results found, Cluster ours, Cluster theirs, MemberChannels wires) {
+        ClusterPair arena = new ClusterPair(List.of(ours, theirs), wires, settings);
         say("idle, fresh");
-        Patience.pause(settings.rest());
-        List<Idle> fresh = Idle.of(List.of(ours, theirs), settings.rest());
+        Waits.pause(settings.rest());
+        List<IdleUsage> fresh = IdleUsage.of(List.of(ours, theirs), settings.rest());
         found.ours().fresh(fresh.getFirst());
         found.theirs().fresh(fresh.getLast());
         arena.pauseAll();
-        for (Cell cell : found.cells().stream().filter(Cell::isCold).toList()) {
+        for (Scenario cell : found.cells().stream().filter(Scenario::isCold).toList()) {
             measure(found, arena, List.of(ours, theirs), 1, cell);
         }
         say("warm-up");
         arena.prepare(ours);
         arena.prepare(theirs);
         for (int round = 1; round <= settings.rounds(); round++) {
-            for (Cell cell :
+            for (Scenario cell :
                     found.cells().stream().filter(cell -> !cell.isCold()).toList()) {
                 measure(found, arena, List.of(ours, theirs), round, cell);
             }
@@ -277,8 +279,8 @@ public final class Main {
         }
         arena.resumeAll();
         say("idle, warm");
-        Patience.pause(settings.rest());
-        List<Idle> warm = Idle.of(List.of(ours, theirs), settings.idle());
+        Waits.pause(settings.rest());
+        List<IdleUsage> warm = IdleUsage.of(List.of(ours, theirs), settings.idle());
         found.ours().warm(warm.getFirst());
         found.theirs().warm(warm.getLast());
         arena.pauseAll();
@@ -288,13 +290,13 @@ public final class Main {
         arena.resumeAll();
     }
 
-    private static void measure(Results found, Arena arena, List<Cluster> clusters, int round, Cell cell) {
+    private static void measure(Results found, ClusterPair arena, List<Cluster> clusters, int round, Scenario cell) {
         List<Integer> order = round % 2 == 1 ? List.of(0, 1) : List.of(1, 0);
         for (int which : order) {
             Cluster cluster = clusters.get(which);
             Results.Side side = which == 0 ? found.ours() : found.theirs();
             try {
-                Arena.Measured measured = arena.measure(cluster, cell);
+                ClusterPair.Measured measured = arena.measure(cluster, cell);
                 side.add(cell, measured);
                 say("round %d  %s".formatted(round, measured.line(cell.title(), cluster)));
             } catch (IllegalStateException e) {

@@ -13,11 +13,11 @@ final class MemberProcess implements AutoCloseable {
     private static final Duration STOP = Duration.ofSeconds(10);
 
     private final Process process;
-    private final ProcessFigures figures;
+    private final ProcessStats figures;
 
     private MemberProcess(Process process) {
         this.process = process;
-        this.figures = new ProcessFigures(Path.of("/proc", Long.toString(process.pid())));
+        this.figures = new ProcessStats(Path.of("/proc", Long.toString(process.pid())));
     }
 
     static MemberProcess start(List<String> command, Path folder) {
@@ -43,7 +43,7 @@ final class MemberProcess implements AutoCloseable {
         return process.pid();
     }
 
-    ProcessFigures figures() {
+    ProcessStats figures() {
         return figures;
     }
 

@@ -13,7 +13,7 @@ import io.grpc.stub.StreamObserver;
 /**
  * Updates one object as a Kubernetes API server does: writes if its revision is unchanged, otherwise reads the new one. Not thread-safe.
  */
-final class ObjectUpdates implements Caller {
+final class ObjectUpdates implements LoadClient {
     private final ByteString key;
     private final KVGrpc.KVStub keys;
     private final ByteString value;

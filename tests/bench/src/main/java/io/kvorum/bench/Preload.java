@@ -20,10 +20,10 @@ final class Preload {
     private static final int AT_ONCE = 200;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private final Wires.Bundle wires;
+    private final MemberChannels.Bundle wires;
     private final ByteString value = Keys.value(RandomGenerator.of("Xoroshiro128PlusPlus"));
 
-    Preload(Wires.Bundle wires) {
+    Preload(MemberChannels.Bundle wires) {
         this.wires = wires;
     }
 
@@ -36,7 +36,7 @@ final class Preload {
         for (int from = 0; from < count; from += AT_ONCE) {
             int first = from;
             int last = Math.min(count, from + AT_ONCE);
-            int _ = Patience.until(LIMIT, () -> "the keys to be read could not be written", () -> {
+            int _ = Waits.until(LIMIT, () -> "the keys to be read could not be written", () -> {
                 boolean isWritten = written(first, last, key);
                 return isWritten ? Optional.of(last) : Optional.empty();
             });

@@ -12,11 +12,11 @@ final class Report {
 
     private Report() {}
 
-    static String markdown(Results results, Surroundings surroundings, Settings settings) {
+    static String markdown(Results results, BenchmarkEnvironment surroundings, Settings settings) {
         List<String> lines = new ArrayList<>(List.of("# Three Kvorum members versus three etcd members", ""));
         lines.addAll(surroundings.lines());
         lines.addAll(howItWasMeasured(settings));
-        lines.addAll(bars(Bar.all(results)));
+        lines.addAll(bars(PerformanceTarget.all(results)));
         lines.addAll(load(results));
         lines.addAll(List.of("", "## Memory, idling, fail-over", "", "| | Kvorum | etcd |", "|---|---|---|"));
         lines.addAll(whole(results));
@@ -24,9 +24,9 @@ final class Report {
         return String.join("\n", lines) + "\n";
     }
 
-    static List<String> bars(List<Bar> bars) {
+    static List<String> bars(List<PerformanceTarget> bars) {
         List<String> lines = new ArrayList<>(List.of("", "## Targets", "", "| target | result | |", "|---|---|---|"));
-        for (Bar bar : bars) {
+        for (PerformanceTarget bar : bars) {
             lines.add("| %s | %s | %s |".formatted(bar.promise(), bar.found(), bar.isMet() ? "met" : "**missed**"));
         }
         return lines;
@@ -64,25 +64,26 @@ final class Report {
                         + " members, %d times each.".formatted(settings.failOvers()));
     }
 
-    private static String row(Results results, Cell cell) {
-        Figures ours = results.ours().figures(cell);
-        Figures theirs = results.theirs().figures(cell);
+    private static String row(Results results, Scenario cell) {
+        Measurements ours = results.ours().figures(cell);
+        Measurements theirs = results.theirs().figures(cell);
         return Stream.of(
                         cell.title(),
-                        pair(ours, theirs, Figures::perSecond, "%.0f"),
+                        pair(ours, theirs, Measurements::perSecond, "%.0f"),
                         ratio(ours.perSecond(), theirs.perSecond()),
-                        pair(ours, theirs, Figures::p50Millis, "%.2f"),
-                        pair(ours, theirs, Figures::p99Millis, "%.1f"),
-                        pair(ours, theirs, Figures::cpuSeconds, "%.2f"),
+                        pair(ours, theirs, Measurements::p50Millis, "%.2f"),
+                        pair(ours, theirs, Measurements::p99Millis, "%.1f"),
+                        pair(ours, theirs, Measurements::cpuSeconds, "%.2f"),
                         ratio(ours.cpuSeconds(), theirs.cpuSeconds()),
-                        pair(ours, theirs, Figures::compilerSeconds, "%.2f"),
-                        pair(ours, theirs, Figures::writtenBytes, "%.0f"),
-                        pair(ours, theirs, Figures::loadCpuSeconds, "%.2f"),
-                        pair(ours, theirs, Figures::errors, "%.0f"))
+                        pair(ours, theirs, Measurements::compilerSeconds, "%.2f"),
+                        pair(ours, theirs, Measurements::writtenBytes, "%.0f"),
+                        pair(ours, theirs, Measurements::loadCpuSeconds, "%.2f"),
+                        pair(ours, theirs, Measurements::errors, "%.0f"))
                 .reduce("|", (line, column) -> line + " " + column + " |");
     }
 
-    private static String pair(Figures ours, Figures theirs, ToDoubleFunction<Figures> figure, String format) {
+    private static String pair(
+            Measurements ours, Measurements theirs, ToDoubleFunction<Measurements> figure, String format) {
         return String.format(
                 Locale.ROOT, format + " / " + format, figure.applyAsDouble(ours), figure.applyAsDouble(theirs));
     }
@@ -100,8 +101,8 @@ final class Report {
                 "%.0f",
                 ours.fresh().memberBytes() / MEGABYTE,
                 theirs.fresh().memberBytes() / MEGABYTE));
-        for (Cell cell : results.cells()) {
-            if (cell.kind().equals(Cell.PUTS) && cell.clients() >= 64) {
+        for (Scenario cell : results.cells()) {
+            if (cell.kind().equals(Scenario.PUTS) && cell.clients() >= 64) {
                 lines.add(line(
                         "resident memory of the leader at " + cell.title() + ", MB",
                         "%.0f",

@@ -10,20 +10,20 @@ import java.util.Map;
  *
  * @param cells in the order of the table
  */
-record Results(List<Cell> cells, Side ours, Side theirs) {
-    static Results of(List<Cell> cells) {
+record Results(List<Scenario> cells, Side ours, Side theirs) {
+    static Results of(List<Scenario> cells) {
         return new Results(cells, new Side(), new Side());
     }
 
     /** The measurements of one system under test. */
     static final class Side {
-        private final Map<String, List<Figures>> rounds = new LinkedHashMap<>();
+        private final Map<String, List<Measurements>> rounds = new LinkedHashMap<>();
         private final List<String> errors = new ArrayList<>();
         private final List<Double> failOverMillis = new ArrayList<>();
-        private Idle fresh = new Idle(Double.NaN, Double.NaN, Double.NaN);
-        private Idle warm = fresh;
+        private IdleUsage fresh = new IdleUsage(Double.NaN, Double.NaN, Double.NaN);
+        private IdleUsage warm = fresh;
 
-        void add(Cell cell, Arena.Measured measured) {
+        void add(Scenario cell, ClusterPair.Measured measured) {
             rounds.computeIfAbsent(cell.title(), title -> new ArrayList<>()).add(measured.figures());
             if (!measured.firstError().isEmpty()) {
                 errors.add(cell.title() + ": " + measured.firstError());
@@ -38,27 +38,27 @@ record Results(List<Cell> cells, Side ours, Side theirs) {
             failOverMillis.add(millis);
         }
 
-        void fresh(Idle idle) {
+        void fresh(IdleUsage idle) {
             fresh = idle;
         }
 
-        void warm(Idle idle) {
+        void warm(IdleUsage idle) {
             warm = idle;
         }
 
-        Figures figures(Cell cell) {
-            return Figures.median(rounds.getOrDefault(cell.title(), List.of()));
+        Measurements figures(Scenario cell) {
+            return Measurements.median(rounds.getOrDefault(cell.title(), List.of()));
         }
 
-        List<Figures> rounds(Cell cell) {
+        List<Measurements> rounds(Scenario cell) {
             return List.copyOf(rounds.getOrDefault(cell.title(), List.of()));
         }
 
-        Idle fresh() {
+        IdleUsage fresh() {
             return fresh;
         }
 
-        Idle warm() {
+        IdleUsage warm() {
             return warm;
         }
 
@@ -67,7 +67,7 @@ record Results(List<Cell> cells, Side ours, Side theirs) {
         }
 
         double failOverMedian() {
-            return Figures.median(
+            return Measurements.median(
                     failOverMillis.stream().mapToDouble(Double::doubleValue).toArray());
         }
 

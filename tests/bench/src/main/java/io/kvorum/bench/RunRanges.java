@@ -24,15 +24,15 @@ final class RunRanges {
                 "",
                 "| load, clients | throughput ratio | CPU ratio | p99 ms, Kvorum | p99 ms, etcd | MB, Kvorum | MB, etcd |",
                 "|---|---|---|---|---|---|---|"));
-        for (Cell cell : results.cells()) {
-            List<Figures> ours = results.ours().rounds(cell);
-            List<Figures> theirs = results.theirs().rounds(cell);
+        for (Scenario cell : results.cells()) {
+            List<Measurements> ours = results.ours().rounds(cell);
+            List<Measurements> theirs = results.theirs().rounds(cell);
             List<String> columns = List.of(
                     cell.title(),
-                    ratios(ours, theirs, Figures::perSecond),
-                    ratios(ours, theirs, Figures::cpuSeconds),
-                    values(ours, "%.1f", Figures::p99Millis),
-                    values(theirs, "%.1f", Figures::p99Millis),
+                    ratios(ours, theirs, Measurements::perSecond),
+                    ratios(ours, theirs, Measurements::cpuSeconds),
+                    values(ours, "%.1f", Measurements::p99Millis),
+                    values(theirs, "%.1f", Measurements::p99Millis),
                     values(ours, "%.0f", figures -> figures.leaderBytes() / MEGABYTE),
                     values(theirs, "%.0f", figures -> figures.leaderBytes() / MEGABYTE));
             lines.add("| " + String.join(" | ", columns) + " |");
@@ -40,7 +40,8 @@ final class RunRanges {
         return lines;
     }
 
-    private static String ratios(List<Figures> ours, List<Figures> theirs, ToDoubleFunction<Figures> figure) {
+    private static String ratios(
+            List<Measurements> ours, List<Measurements> theirs, ToDoubleFunction<Measurements> figure) {
         return range(
                 "%.2f",
                 IntStream.range(0, ours.size())
@@ -48,7 +49,7 @@ final class RunRanges {
                         .toArray());
     }
 
-    private static String values(List<Figures> runs, String format, ToDoubleFunction<Figures> figure) {
+    private static String values(List<Measurements> runs, String format, ToDoubleFunction<Measurements> figure) {
         return range(format, runs.stream().mapToDouble(figure).toArray());
     }
 
@@ -57,7 +58,7 @@ final class RunRanges {
         return String.format(
                 Locale.ROOT,
                 format + " (" + format + " to " + format + ")",
-                Figures.median(values),
+                Measurements.median(values),
                 statistics.getMin(),
                 statistics.getMax());
     }

@@ -74,7 +74,7 @@ public final class ServerWrites {
         static Server parse(String line) {
             String[] parts = line.split(" ");
             var objects = new ConfigMapWrites(URI.create(parts[1]), Path.of(parts[3]));
-            var process = new ProcessFigures(Path.of("/proc", parts[2]));
+            var process = new ProcessStats(Path.of("/proc", parts[2]));
             return new Server(
                     parts[0],
                     new BlockingClients(process, objects::create),

@@ -35,7 +35,7 @@ final class StorePuts {
 
     /** @param pause the interval between the puts of one client; there is no wait if a put takes longer */
     BlockingClients.Figures measure(int clients, Duration lead, Duration length, Duration pause) {
-        return new BlockingClients(ProcessFigures.own(), random -> put(random.nextInt(keys)))
+        return new BlockingClients(ProcessStats.own(), random -> put(random.nextInt(keys)))
                 .measure(clients, lead, length, pause);
     }
 

@@ -23,10 +23,10 @@ final class SustainedLoad {
     private static final Duration COMPACTION_INTERVAL = Duration.ofSeconds(30);
 
     private final Cluster cluster;
-    private final Wires wires;
+    private final MemberChannels wires;
     private final AtomicBoolean isOver = new AtomicBoolean();
 
-    SustainedLoad(Cluster cluster, Wires wires) {
+    SustainedLoad(Cluster cluster, MemberChannels wires) {
         this.cluster = cluster;
         this.wires = wires;
     }
@@ -34,9 +34,9 @@ final class SustainedLoad {
     /** Returns the lines of the result. */
     List<String> run() {
         cluster.start();
-        cluster.lead(Arena.LEADER);
+        cluster.lead(ClusterPair.LEADER);
         long firstTerm = term();
-        var stage = FreshStart.Stage.puts("put, ten minutes", CLIENTS, Duration.ofMinutes(MINUTES));
+        var stage = ColdStart.Stage.puts("put, ten minutes", CLIENTS, Duration.ofMinutes(MINUTES));
         List<String> lines = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             CompletableFuture<Void> compactions = CompletableFuture.runAsync(this::compactRepeatedly, threads);
@@ -44,7 +44,7 @@ final class SustainedLoad {
                     CompletableFuture.supplyAsync(() -> longestSilence(1), threads),
                     CompletableFuture.supplyAsync(() -> longestSilence(2), threads));
             try {
-                lines.add(Arena.load(cluster, wires, stage.cell(), Duration.ZERO, stage.length())
+                lines.add(ClusterPair.load(cluster, wires, stage.cell(), Duration.ZERO, stage.length())
                         .line(stage.cell().title(), cluster));
             } finally {
                 isOver.set(true);
@@ -62,10 +62,10 @@ final class SustainedLoad {
     }
 
     private void compactRepeatedly() {
-        Patience.pause(COMPACTION_INTERVAL);
+        Waits.pause(COMPACTION_INTERVAL);
         while (!isOver.get()) {
             cluster.compact();
-            Patience.pause(COMPACTION_INTERVAL);
+            Waits.pause(COMPACTION_INTERVAL);
         }
     }
 
@@ -82,7 +82,7 @@ final class SustainedLoad {
             if (isAnswered) {
                 answeredAt = now;
             }
-            Patience.pause(READ_INTERVAL);
+            Waits.pause(READ_INTERVAL);
         }
         return Duration.ofNanos(longest);
     }

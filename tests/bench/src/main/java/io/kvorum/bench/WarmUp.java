@@ -20,10 +20,10 @@ final class WarmUp {
     private static final double COMPILING = 0.05;
 
     private final Cluster cluster;
-    private final Wires wires;
+    private final MemberChannels wires;
     private final Settings settings;
 
-    WarmUp(Cluster cluster, Wires wires, Settings settings) {
+    WarmUp(Cluster cluster, MemberChannels wires, Settings settings) {
         this.cluster = cluster;
         this.wires = wires;
         this.settings = settings;
@@ -34,11 +34,11 @@ final class WarmUp {
 
     private static List<Stretch> stretches() {
         return List.of(
-                new Stretch(Workloads::puts, 64, Arena.LEADER),
-                new Stretch(Workloads::puts, 64, Arena.LEADER + 1),
-                new Stretch(Workloads::puts, 256, Arena.LEADER),
-                new Stretch(Workloads::puts, 1, Arena.LEADER),
-                new Stretch(Workloads::everything, 64, Arena.LEADER));
+                new Stretch(Workloads::puts, 64, ClusterPair.LEADER),
+                new Stretch(Workloads::puts, 64, ClusterPair.LEADER + 1),
+                new Stretch(Workloads::puts, 256, ClusterPair.LEADER),
+                new Stretch(Workloads::puts, 1, ClusterPair.LEADER),
+                new Stretch(Workloads::everything, 64, ClusterPair.LEADER));
     }
 
     /** The keys for the read workloads must already exist. */
@@ -55,7 +55,7 @@ final class WarmUp {
     }
 
     private void turns() {
-        for (int leader = cluster.size() - 1; leader >= Arena.LEADER; leader--) {
+        for (int leader = cluster.size() - 1; leader >= ClusterPair.LEADER; leader--) {
             cluster.lead(leader);
             double _ = rate(new Stretch(Workloads::everything, 64, leader), settings.turn());
         }
@@ -70,7 +70,8 @@ final class WarmUp {
     }
 
     private double rate(Stretch stretch, Duration length) {
-        try (Wires.Bundle bundle = wires.open(cluster.seat(stretch.member()), Math.min(stretch.clients(), 8))) {
+        try (MemberChannels.Bundle bundle =
+                wires.open(cluster.seat(stretch.member()), Math.min(stretch.clients(), 8))) {
             ClosedLoop.Outcome<String> outcome = ClosedLoop.run(
                     stretch.workload(), stretch.clients(), bundle, Duration.ZERO, length, () -> "warm-up");
             return outcome.latencies().size() / outcome.seconds();

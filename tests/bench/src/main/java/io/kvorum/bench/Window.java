@@ -18,11 +18,11 @@ record Window(long from, long until) {
     }
 
     void awaitStart() {
-        Patience.pause(Duration.ofNanos(from - System.nanoTime()));
+        Waits.pause(Duration.ofNanos(from - System.nanoTime()));
     }
 
     void awaitEnd() {
-        Patience.pause(Duration.ofNanos(until - System.nanoTime()));
+        Waits.pause(Duration.ofNanos(until - System.nanoTime()));
     }
 
     double seconds() {

@@ -6,5 +6,5 @@ import java.util.random.RandomGenerator;
 /** Creates the clients of one kind of load. Thread-safe. */
 @FunctionalInterface
 interface Workload {
-    Caller client(int number, Channel channel, RandomGenerator random);
+    LoadClient client(int number, Channel channel, RandomGenerator random);
 }

@@ -17,7 +17,7 @@ final class Workloads {
 
     private Workloads() {}
 
-    static Caller puts(int number, Channel channel, RandomGenerator random) {
+    static LoadClient puts(int number, Channel channel, RandomGenerator random) {
         KVGrpc.KVStub keys = KVGrpc.newStub(channel);
         ByteString value = Keys.value(random);
         return ending -> keys.put(
@@ -25,66 +25,66 @@ final class Workloads {
                         .setKey(Keys.put(random.nextInt(Keys.SPACE)))
                         .setValue(value)
                         .build(),
-                new Caller.Reply<>(ending));
+                new LoadClient.Reply<>(ending));
     }
 
-    static Caller gets(int number, Channel channel, RandomGenerator random) {
+    static LoadClient gets(int number, Channel channel, RandomGenerator random) {
         return gets(channel, random, false);
     }
 
-    static Caller serializableGets(int number, Channel channel, RandomGenerator random) {
+    static LoadClient serializableGets(int number, Channel channel, RandomGenerator random) {
         return gets(channel, random, true);
     }
 
-    private static Caller gets(Channel channel, RandomGenerator random, boolean isSerializable) {
+    private static LoadClient gets(Channel channel, RandomGenerator random, boolean isSerializable) {
         KVGrpc.KVStub keys = KVGrpc.newStub(channel);
         return ending -> keys.range(
                 RangeRequest.newBuilder()
                         .setKey(Keys.stored(random.nextInt(Keys.STORED)))
                         .setSerializable(isSerializable)
                         .build(),
-                new Caller.Reply<>(ending));
+                new LoadClient.Reply<>(ending));
     }
 
     /** Four linearizable gets per put. */
-    static Caller mixed(int number, Channel channel, RandomGenerator random) {
-        Caller gets = gets(number, channel, random);
-        Caller puts = puts(number, channel, random);
+    static LoadClient mixed(int number, Channel channel, RandomGenerator random) {
+        LoadClient gets = gets(number, channel, random);
+        LoadClient puts = puts(number, channel, random);
         return ending -> (random.nextInt(5) == 0 ? puts : gets).call(ending);
     }
 
-    static Caller ranges(int number, Channel channel, RandomGenerator random) {
+    static LoadClient ranges(int number, Channel channel, RandomGenerator random) {
         KVGrpc.KVStub keys = KVGrpc.newStub(channel);
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(Keys.rangeStart())
                 .setRangeEnd(Keys.rangeEnd())
                 .build();
-        return ending -> keys.range(request, new Caller.Reply<>(ending));
+        return ending -> keys.range(request, new LoadClient.Reply<>(ending));
     }
 
-    static Caller updates(int number, Channel channel, RandomGenerator random) {
+    static LoadClient updates(int number, Channel channel, RandomGenerator random) {
         return new ObjectUpdates(Keys.own(number), KVGrpc.newStub(channel), Keys.value(random));
     }
 
-    static Caller grants(int number, Channel channel, RandomGenerator random) {
+    static LoadClient grants(int number, Channel channel, RandomGenerator random) {
         LeaseGrpc.LeaseStub leases = LeaseGrpc.newStub(channel);
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
-        return ending -> leases.leaseGrant(request, new Caller.Reply<>(ending));
+        return ending -> leases.leaseGrant(request, new LoadClient.Reply<>(ending));
     }
 
-    static Caller keepAlives(int number, Channel channel, RandomGenerator random) {
+    static LoadClient keepAlives(int number, Channel channel, RandomGenerator random) {
         return new KeepAlives(LeaseGrpc.newStub(channel));
     }
 
     /** Cycles through all request types, so that none is measured cold. */
-    static Caller everything(int number, Channel channel, RandomGenerator random) {
-        List<Caller> all = List.of(
+    static LoadClient everything(int number, Channel channel, RandomGenerator random) {
+        List<LoadClient> all = List.of(
                 puts(number, channel, random),
                 gets(number, channel, random),
                 serializableGets(number, channel, random),
                 updates(number, channel, random));
-        Caller ranges = ranges(number, channel, random);
+        LoadClient ranges = ranges(number, channel, random);
         return ending -> (random.nextInt(100) == 0 ? ranges : all.get(random.nextInt(all.size()))).call(ending);
     }
 }

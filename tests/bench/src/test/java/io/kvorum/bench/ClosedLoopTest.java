@@ -15,7 +15,7 @@ class ClosedLoopTest {
         AtomicInteger underWay = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         try (ExecutorService server = Executors.newSingleThreadExecutor()) {
-            Caller caller = ending -> {
+            LoadClient caller = ending -> {
                 most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
                 server.execute(() -> {
                     underWay.decrementAndGet();
@@ -36,7 +36,7 @@ class ClosedLoopTest {
     void anErrorIsCountedAndTheClientContinues() {
         AtomicInteger calls = new AtomicInteger();
         try (ExecutorService server = Executors.newSingleThreadExecutor()) {
-            Caller caller = ending -> server.execute(() -> {
+            LoadClient caller = ending -> server.execute(() -> {
                 if (calls.incrementAndGet() == 1) {
                     ending.failed(new IllegalStateException("no leader"));
                 } else {
@@ -52,11 +52,11 @@ class ClosedLoopTest {
         }
     }
 
-    private static ClosedLoop.Outcome<Long> run(Caller caller, Duration length) {
+    private static ClosedLoop.Outcome<Long> run(LoadClient caller, Duration length) {
         return ClosedLoop.run(
                 (number, channel, random) -> caller,
                 1,
-                new Wires.Bundle(List.of(new Unused())),
+                new MemberChannels.Bundle(List.of(new UnusedChannel())),
                 Duration.ofMillis(30),
                 length,
                 System::nanoTime);

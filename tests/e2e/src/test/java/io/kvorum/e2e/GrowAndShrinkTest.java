@@ -27,7 +27,7 @@ class GrowAndShrinkTest {
 
     @Test
     void oneServerBecomesThreeAndFiveAndThreeAgain() {
-        try (var witness = new Witness(lab, "growth", cluster.kubeconfig("h1"), List.of("h1"))) {
+        try (var witness = new ConsistencyChecker(lab, "growth", cluster.kubeconfig("h1"), List.of("h1"))) {
             for (String host : List.of("h2", "h3")) {
                 cluster.join(host, "h1");
                 cluster.awaitReady(host);

@@ -30,12 +30,12 @@ class HighAvailabilityTest {
 
     private static final String VIRTUAL_ADDRESS = lab.subnet() + ".100";
     private static final ServerCluster cluster = new ServerCluster(lab, List.of("--virtual-ip", VIRTUAL_ADDRESS));
-    private static Witness witness;
+    private static ConsistencyChecker witness;
 
     @BeforeAll
     static void start() {
         cluster.form(HOSTS);
-        witness = new Witness(lab, "witness", cluster.kubeconfig("h1"), HOSTS);
+        witness = new ConsistencyChecker(lab, "witness", cluster.kubeconfig("h1"), HOSTS);
     }
 
     @AfterAll
@@ -77,7 +77,7 @@ class HighAvailabilityTest {
     @Order(2)
     void theLeadersPowerCutStopsWritersForAMoment() {
         String leader = cluster.leader(HOSTS);
-        var read = new FreshRead(Witness.tls(cluster.kubeconfig("h1")), VIRTUAL_ADDRESS, 6443);
+        var read = new FreshRead(ConsistencyChecker.tls(cluster.kubeconfig("h1")), VIRTUAL_ADDRESS, 6443);
 
         try (var reads = new FreshReads(read, Duration.ofMillis(50), Duration.ofSeconds(1))) {
             reads.awaitCalm(SOON);

@@ -1,7 +1,7 @@
 package io.kvorum.e2e;
 
-import static io.kvorum.e2e.Machines.COMMAND;
-import static io.kvorum.e2e.Machines.INSTALL;
+import static io.kvorum.e2e.SystemdHosts.COMMAND;
+import static io.kvorum.e2e.SystemdHosts.INSTALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class HostLifecycleTest {
     static final StepByStep STEPS = new StepByStep();
 
     @RegisterExtension
-    private static final Machines machines = new Machines("life", "10.114.0", 1);
+    private static final SystemdHosts machines = new SystemdHosts("life", "10.114.0", 1);
 
     private static String root(String script) {
         return machines.root(HOST, script).strip();

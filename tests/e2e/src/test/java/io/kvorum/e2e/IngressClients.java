@@ -352,7 +352,7 @@ final class IngressClients {
         server.kubectl("rollout", "status", "deployment/rolling", "--timeout=60s");
         Await.until("an answer", SOON, () -> asked("http://any.example/rolling").contains("Welcome"));
 
-        try (var callers = new SteadyCallers(URI.create("http://" + lab.address("h1") + "/rolling"))) {
+        try (var callers = new ContinuousClients(URI.create("http://" + lab.address("h1") + "/rolling"))) {
             Await.until("steady answers", SOON, () -> callers.answered() > 500);
             server.kubectl("rollout", "restart", "deployment/rolling");
             server.kubectl("rollout", "status", "deployment/rolling", "--timeout=90s");

@@ -207,17 +207,17 @@ class JavaClientsTest {
         }
     }
 
-    static Stream<Named<Function<String, DoorKeeper>>> keepers() {
+    static Stream<Named<Function<String, SampleOperator>>> keepers() {
         return Stream.of(
-                Named.of("fabric8", identity -> new Fabric8DoorKeeper(fabric8(new JdkHttpClientFactory()), identity)),
+                Named.of("fabric8", identity -> new Fabric8Operator(fabric8(new JdkHttpClientFactory()), identity)),
                 Named.of(
                         "official",
-                        identity -> new OfficialDoorKeeper(official().setReadTimeout(0), identity)));
+                        identity -> new OfficialClientOperator(official().setReadTimeout(0), identity)));
     }
 
     @ParameterizedTest
     @MethodSource("keepers")
-    void anOperatorIsElectedUsesFinalizersAndFailsOver(Function<String, DoorKeeper> keepers) {
+    void anOperatorIsElectedUsesFinalizersAndFailsOver(Function<String, SampleOperator> keepers) {
         server.apply("""
                 apiVersion: apiextensions.k8s.io/v1
                 kind: CustomResourceDefinition
@@ -237,9 +237,9 @@ class JavaClientsTest {
                           properties: {status: {type: object, properties: {keeper: {type: string}}}}
                 """);
         server.kubectl("wait", "--for=condition=Established", "crd/doors.example.com", "--timeout=30s");
-        DoorKeeper first = keepers.apply("first");
+        SampleOperator first = keepers.apply("first");
         Await.until("the first operator leads", SOON, first::leads);
-        try (DoorKeeper second = keepers.apply("second")) {
+        try (SampleOperator second = keepers.apply("second")) {
             try (first) {
                 assertThat(keeper("front")).isEqualTo("first");
                 assertThat(second.leads()).isFalse();

@@ -56,7 +56,7 @@ class LoadBalancerTest {
     @Test
     @Order(2)
     void everyAcceptedConnectionCanReadDuringARestart() {
-        try (var door = new DoorWatch(Witness.tls(cluster.kubeconfig("h2")), lab.address("h2"))) {
+        try (var door = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h2")), lab.address("h2"))) {
             Await.until("answers", SOON, () -> door.served() > 3);
 
             cluster.stop("h2");
@@ -76,7 +76,7 @@ class LoadBalancerTest {
     @Test
     @Order(3)
     void everyAcceptedConnectionCanReadWithoutQuorum() {
-        try (var door = new DoorWatch(Witness.tls(cluster.kubeconfig("h1")), lab.address("h1"))) {
+        try (var door = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h1")), lab.address("h1"))) {
             lab.powerOff("h2");
             lab.powerOff("h3");
             int served = door.served();
@@ -121,7 +121,7 @@ class LoadBalancerTest {
     @Order(5)
     void aRemovedServerAcceptsNoConnections() {
         cluster.pointAt("h1", lab.address("h1"));
-        try (var door = new DoorWatch(Witness.tls(cluster.kubeconfig("h3")), lab.address("h3"))) {
+        try (var door = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h3")), lab.address("h3"))) {
             Await.until("answers", SOON, () -> door.served() > 3);
 
             cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s", "--request-timeout=60s");

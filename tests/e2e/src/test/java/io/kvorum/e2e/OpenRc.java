@@ -54,7 +54,7 @@ final class OpenRc {
     private OpenRc() {}
 
     /** Switches the host to OpenRC. Services that systemd started keep running. */
-    static void replaceSystemd(Machines machines, String host) throws IOException {
+    static void replaceSystemd(SystemdHosts machines, String host) throws IOException {
         Map<String, String> commands =
                 Map.of("openrc-run", OPENRC_RUN, "rc-service", RC_SERVICE, "rc-update", RC_UPDATE);
         Path directory = machines.lab().path(host, "/usr/sbin");

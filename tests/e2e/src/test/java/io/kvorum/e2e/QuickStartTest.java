@@ -20,7 +20,8 @@ final class QuickStartTest {
     @TempDir
     private Path directory;
 
-    private final Pages pages = Pages.read(List.of(Lab.repository().resolve("README.md")), "");
+    private final DocumentedCommands pages =
+            DocumentedCommands.read(List.of(Lab.repository().resolve("README.md")), "");
 
     @Test
     void oneCommandRunsAPod() throws IOException {

@@ -1,8 +1,8 @@
 package io.kvorum.e2e;
 
-import static io.kvorum.e2e.Machines.COMMAND;
-import static io.kvorum.e2e.Machines.INSTALL;
-import static io.kvorum.e2e.Machines.atOnce;
+import static io.kvorum.e2e.SystemdHosts.COMMAND;
+import static io.kvorum.e2e.SystemdHosts.INSTALL;
+import static io.kvorum.e2e.SystemdHosts.atOnce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.Runbook.Block;
@@ -40,7 +40,7 @@ final class RunbookTest {
     static final StepByStep STEPS = new StepByStep();
 
     @RegisterExtension
-    private static final Machines machines = new Machines("runbk", "10.87.0", HOSTS);
+    private static final SystemdHosts machines = new SystemdHosts("runbk", "10.87.0", HOSTS);
 
     private static Runbook runbook;
     /** The blocks that were run, to find any that was not. */
@@ -53,7 +53,7 @@ final class RunbookTest {
     /** Date of the snapshot to restore. */
     private static LocalDate day = LocalDate.EPOCH;
 
-    private static BucketHost bucket;
+    private static S3Host bucket;
 
     /** The placeholders of the runbook's commands and their values. */
     private static Map<String, String> substitutions() {
@@ -76,7 +76,7 @@ final class RunbookTest {
             Distribution.provideImages(machines.lab(), h(host));
         }
         machines.provideUnpacked(h(2), h(3), h(4), h(6));
-        bucket = new BucketHost(machines.lab(), "h5", "k3s-edge-backups", "us-east-1");
+        bucket = new S3Host(machines.lab(), "h5", "k3s-edge-backups", "us-east-1");
         bucket.start("your-access-key", "your-secret-key");
         for (int host = 1; host <= 3; host++) {
             bucket.introduceTo(h(host));
@@ -386,9 +386,11 @@ final class RunbookTest {
         String container = root(h(2), "crictl ps --name stays -q");
         machines.offerNewerBuild();
         Block install = block("Joining Additional Server Nodes", 1);
-        install(h(2), new Block("", "bash", "export INSTALL_K3S_VERSION=" + Machines.NEWER + "\n" + install.text()));
+        install(
+                h(2),
+                new Block("", "bash", "export INSTALL_K3S_VERSION=" + SystemdHosts.NEWER + "\n" + install.text()));
         assertThat(root(h(2), "readlink /proc/$(systemctl show -p MainPID --value k3s)/exe"))
-                .contains("/data/" + Machines.NEWER);
+                .contains("/data/" + SystemdHosts.NEWER);
         machines.awaitWhole(h(1), 3, "h2");
         assertThat(root(h(2), "crictl ps --name stays -q")).isNotEmpty().isEqualTo(container);
     }
@@ -421,7 +423,7 @@ final class RunbookTest {
                         volumeMounts: [{name: host-root, mountPath: /host}]
                       volumes: [{name: host-root, hostPath: {path: /, type: Directory}}]
                 JOB
-                """.formatted(Machines.NEWER));
+                """.formatted(SystemdHosts.NEWER));
         Await.until(
                 "the Job is done",
                 INSTALL,
@@ -429,7 +431,7 @@ final class RunbookTest {
                         .contains("Complete"),
                 () -> kubectl("describe pods -n kube-system -l job-name=apply-agent-plan"));
         assertThat(root(h(4), "readlink /proc/$(systemctl show -p MainPID --value k3s-agent)/exe"))
-                .contains("/data/" + Machines.NEWER);
+                .contains("/data/" + SystemdHosts.NEWER);
         machines.awaitWhole(h(1), 3, "h4");
     }
 

@@ -88,7 +88,7 @@ class SnapshotRestoreTest {
     @Test
     @Order(2)
     void aSnapshotIsTakenUnderLoadListedShownAndVerified() {
-        try (SteadyWriter writer = new SteadyWriter(cluster, List.of("h1", "h2"))) {
+        try (ContinuousWriter writer = new ContinuousWriter(cluster, List.of("h1", "h2"))) {
             Await.until("some writes", SOON, () -> writer.acknowledged() > 5);
             before = objects("h1");
 

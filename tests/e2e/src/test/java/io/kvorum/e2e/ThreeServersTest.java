@@ -65,7 +65,7 @@ class ThreeServersTest {
         String leader = cluster.leader(HOSTS);
         List<String> others =
                 HOSTS.stream().filter(host -> !host.equals(leader)).toList();
-        try (SteadyWriter writer = new SteadyWriter(cluster, others)) {
+        try (ContinuousWriter writer = new ContinuousWriter(cluster, others)) {
             Await.until("some writes", SOON, () -> writer.acknowledged() > 5);
 
             lab.powerOff(leader);

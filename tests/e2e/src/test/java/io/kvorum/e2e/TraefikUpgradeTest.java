@@ -98,8 +98,8 @@ class TraefikUpgradeTest {
                         .toList());
     }
 
-    private SteadyCallers callers(String host) {
-        return new SteadyCallers(URI.create("http://" + lab.address(host) + "/steady"), 1);
+    private ContinuousClients callers(String host) {
+        return new ContinuousClients(URI.create("http://" + lab.address(host) + "/steady"), 1);
     }
 
     private void restart(String host, List<String> command) {

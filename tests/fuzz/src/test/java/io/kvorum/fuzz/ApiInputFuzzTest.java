@@ -3,12 +3,12 @@ package io.kvorum.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Encoding;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.patch.JsonPatch;
 import io.kvorum.apimachinery.patch.MergePatch;
 import io.kvorum.apimachinery.patch.Patch;
@@ -83,8 +83,9 @@ class ApiInputFuzzTest {
 
     /** Decodes, defaults, validates and encodes, as a create does. */
     private static Fuzzer.Parser creating(Encoding encoding) {
-        return input -> isAccepted(() -> store(CODEC.decode(input, encoding, Target.of(PODS), FieldValidation.WARN)
-                .object()));
+        return input ->
+                isAccepted(() -> store(CODEC.decode(input, encoding, DecodeTarget.of(PODS), FieldValidation.WARN)
+                        .object()));
     }
 
     private static void store(ObjectNode pod) {
@@ -96,7 +97,8 @@ class ApiInputFuzzTest {
     private static Fuzzer.Parser patching(Function<JsonNode, Patch> patch) {
         return input -> isAccepted(() -> {
             ObjectNode patched = patch.apply(CODEC.parse(input, Encoding.JSON)).applyTo(pod());
-            store(CODEC.conform(patched, Target.of(PODS), FieldValidation.WARN).object());
+            store(CODEC.conform(patched, DecodeTarget.of(PODS), FieldValidation.WARN)
+                    .object());
         });
     }
 

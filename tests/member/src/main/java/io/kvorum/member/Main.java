@@ -5,8 +5,8 @@ import io.kvorum.jraft.LogUnusable;
 import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
+import io.kvorum.server.C2CompilerPriority;
 import io.kvorum.server.Logging;
-import io.kvorum.server.SecondCompiler;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -37,7 +37,7 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Logging.start(flags.isVerbose());
-        SecondCompiler.giveWay();
+        C2CompilerPriority.giveWay();
         RunningMember member;
         try {
             member = RunningMember.start(flags);

@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.kvorum.controlplane.DataFolderLock;
+import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.controlplane.EtcdArguments;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.EngineConfig;
@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The components of a running member, starting with the log. Closed once, in reverse order. */
 final class RunningMember implements AutoCloseable {
-    private final DataFolderLock lock;
+    private final DataDirectoryLock lock;
     private final EmbeddedStore store;
     private final EtcdServer server;
 
-    private RunningMember(DataFolderLock lock, EmbeddedStore store, EtcdServer server) {
+    private RunningMember(DataDirectoryLock lock, EmbeddedStore store, EtcdServer server) {
         this.lock = lock;
         this.store = store;
         this.server = server;
@@ -43,7 +43,7 @@ final class RunningMember implements AutoCloseable {
 
     /** Serves as soon as the log is open; like etcd, it does not wait for a leader. */
     static RunningMember start(MemberFlags flags) {
-        DataFolderLock lock = DataFolderLock.take(flags.dataDir());
+        DataDirectoryLock lock = DataDirectoryLock.take(flags.dataDir());
         Path folder = flags.dataDir().resolve("member");
         var arguments = new EtcdArguments(flags.storeArguments());
         JRaftLog log = JRaftLog.open(logConfig(flags, arguments, folder.resolve("wal")));

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  * for them, so every run of a seed is identical. Not thread-safe.
  */
 final class Calls {
-    private final Doorbell bell;
+    private final CallSignals bell;
     private final MemberLog log;
-    private final Peer peer;
+    private final RaftPeer peer;
     private final Consumer<Bytes> whenProposed;
     private final Map<Bytes, Call<?>> writes = new LinkedHashMap<>();
     private @Nullable Round round;
     private List<Call<?>> gathering = new ArrayList<>();
 
     /** @param whenProposed receives the entry that a call proposes during {@link #write} */
-    Calls(Doorbell bell, MemberLog log, Peer peer, Consumer<Bytes> whenProposed) {
+    Calls(CallSignals bell, MemberLog log, RaftPeer peer, Consumer<Bytes> whenProposed) {
         this.bell = bell;
         this.log = log;
         this.peer = peer;

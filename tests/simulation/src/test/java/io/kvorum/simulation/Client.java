@@ -4,16 +4,16 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.simulation.linearizability.Call;
 import io.kvorum.simulation.linearizability.Register;
 import io.kvorum.simulation.linearizability.Transactions;
-import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,15 +29,15 @@ final class Client {
     private static final int SHARED = 3;
 
     private final int id;
-    private final World world;
+    private final SimulationContext world;
     private final Cluster cluster;
-    private final Ledger ledger;
+    private final ClientHistory ledger;
     private final Fences fences;
     private int lastWrite;
     private boolean isOver;
     private boolean isBusy;
 
-    Client(int id, World world, Cluster cluster, Ledger ledger, Fences fences) {
+    Client(int id, SimulationContext world, Cluster cluster, ClientHistory ledger, Fences fences) {
         this.id = id;
         this.world = world;
         this.cluster = cluster;
@@ -146,14 +146,15 @@ final class Client {
         long floor = ledger.newest();
         Operation.Txn txn = only(new Operation.Put(key, Bytes.utf8(value)));
         Register.Input input = new Register.Input.Write(Optional.of(value));
-        this.<Answered<Answer.OfTxn>>write(member, () -> member.store().txn(txn), outcome -> {
-            note(key, input, outcome, new Register.Output.Written(), calledAt);
-            Answered<Answer.OfTxn> answered = outcome.answer();
-            if (answered != null) {
-                checkAbove(floor, answered.revision().value());
-                ledger.acknowledged(key, value, answered.revision().value());
-            }
-        });
+        this.<Revisioned<OperationResult.OfTxn>>write(
+                member, () -> member.store().txn(txn), outcome -> {
+                    note(key, input, outcome, new Register.Output.Written(), calledAt);
+                    Revisioned<OperationResult.OfTxn> answered = outcome.answer();
+                    if (answered != null) {
+                        checkAbove(floor, answered.revision().value());
+                        ledger.acknowledged(key, value, answered.revision().value());
+                    }
+                });
     }
 
     private static void checkAbove(long floor, long revision) {
@@ -178,13 +179,14 @@ final class Client {
         long calledAt = world.agenda().step();
         Operation.Txn txn = only(new Operation.DeleteRange(KeyRange.single(key), true));
         Register.Input input = new Register.Input.Write(Optional.empty());
-        this.<Answered<Answer.OfTxn>>write(member, () -> member.store().txn(txn), outcome -> {
-            note(key, input, outcome, new Register.Output.Written(), calledAt);
-            Answered<Answer.OfTxn> answered = outcome.answer();
-            if (answered != null) {
-                ledger.heard(answered.revision().value());
-            }
-        });
+        this.<Revisioned<OperationResult.OfTxn>>write(
+                member, () -> member.store().txn(txn), outcome -> {
+                    note(key, input, outcome, new Register.Output.Written(), calledAt);
+                    Revisioned<OperationResult.OfTxn> answered = outcome.answer();
+                    if (answered != null) {
+                        ledger.heard(answered.revision().value());
+                    }
+                });
     }
 
     private void putIf(SimulatedMember member) {
@@ -200,14 +202,15 @@ final class Client {
         Operation.Txn txn =
                 new Operation.Txn(List.of(compare), List.of(new Operation.Put(key, Bytes.utf8(value))), List.of());
         Register.Input input = new Register.Input.WriteIf(expected, value);
-        this.<Answered<Answer.OfTxn>>write(member, () -> member.store().txn(txn), outcome -> {
-            Answered<Answer.OfTxn> answered = outcome.answer();
-            boolean isEqual = answered != null && answered.answer().succeeded();
-            note(key, input, outcome, new Register.Output.Compared(isEqual), calledAt);
-            if (answered != null && isEqual) {
-                ledger.acknowledged(key, value, answered.revision().value());
-            }
-        });
+        this.<Revisioned<OperationResult.OfTxn>>write(
+                member, () -> member.store().txn(txn), outcome -> {
+                    Revisioned<OperationResult.OfTxn> answered = outcome.answer();
+                    boolean isEqual = answered != null && answered.answer().succeeded();
+                    note(key, input, outcome, new Register.Output.Compared(isEqual), calledAt);
+                    if (answered != null && isEqual) {
+                        ledger.acknowledged(key, value, answered.revision().value());
+                    }
+                });
     }
 
     private void get(SimulatedMember member) {
@@ -215,9 +218,9 @@ final class Client {
         long calledAt = world.agenda().step();
         long floor = ledger.newest();
         Operation.Range range = new Operation.Range(KeyRange.single(key));
-        this.<Answered<Answer.OfRange>>read(
+        this.<Revisioned<OperationResult.OfRange>>read(
                 member, () -> member.store().range(range, Consistency.LINEARIZABLE), outcome -> {
-                    Answered<Answer.OfRange> answered = outcome.answer();
+                    Revisioned<OperationResult.OfRange> answered = outcome.answer();
                     if (answered != null) {
                         checkFresh(floor, answered.revision().value());
                         checkRange(range, answered);
@@ -235,7 +238,7 @@ final class Client {
                 revision >= floor, "a linearizable read is never stale", "it saw %d, %d was known", revision, floor);
     }
 
-    private void checkRange(Operation.Range range, Answered<Answer.OfRange> answered) {
+    private void checkRange(Operation.Range range, Revisioned<OperationResult.OfRange> answered) {
         long at = range.at().equals(Revision.ZERO)
                 ? answered.revision().value()
                 : range.at().value();
@@ -267,8 +270,9 @@ final class Client {
                         .orElseGet(() -> Compare.isMissing(Key.of(key)))));
         Operation.Txn txn = new Operation.Txn(compares, success, reads);
         long calledAt = world.agenda().step();
-        Supplier<Answered<Answer.OfTxn>> act = () -> member.store().txn(txn);
-        Consumer<Outcome<Answered<Answer.OfTxn>>> judge = outcome -> noteTransaction(input, outcome, calledAt);
+        Supplier<Revisioned<OperationResult.OfTxn>> act = () -> member.store().txn(txn);
+        Consumer<Outcome<Revisioned<OperationResult.OfTxn>>> judge =
+                outcome -> noteTransaction(input, outcome, calledAt);
         if (input.writes().isEmpty()) {
             read(member, act, judge);
         } else {
@@ -298,8 +302,9 @@ final class Client {
         return new Transactions.Input(expected, writes, reads);
     }
 
-    private void noteTransaction(Transactions.Input input, Outcome<Answered<Answer.OfTxn>> outcome, long calledAt) {
-        Answered<Answer.OfTxn> answered = outcome.answer();
+    private void noteTransaction(
+            Transactions.Input input, Outcome<Revisioned<OperationResult.OfTxn>> outcome, long calledAt) {
+        Revisioned<OperationResult.OfTxn> answered = outcome.answer();
         if (answered == null) {
             if (!isRefusal(outcome)) {
                 ledger.call(Call.unanswered(input, calledAt));
@@ -307,8 +312,8 @@ final class Client {
             return;
         }
         List<Optional<String>> values = answered.answer().answers().stream()
-                .filter(Answer.OfRange.class::isInstance)
-                .map(Answer.OfRange.class::cast)
+                .filter(OperationResult.OfRange.class::isInstance)
+                .map(OperationResult.OfRange.class::cast)
                 .map(range ->
                         range.items().stream().map(item -> item.value().utf8()).findFirst())
                 .toList();
@@ -333,13 +338,13 @@ final class Client {
         Operation.Range range = new Operation.Range(keys, new Revision(at), 0);
         long floor = isLinearizable ? ledger.newest() : member.seen();
         long compacted = member.compacted();
-        Consumer<Outcome<Answered<Answer.OfRange>>> judge = outcome -> {
+        Consumer<Outcome<Revisioned<OperationResult.OfRange>>> judge = outcome -> {
             if (outcome instanceof Outcome.Failed<?> failed
                     && failed.failure() instanceof StoreException.Compacted refusal) {
                 Violation.unless(
                         at != 0 && at < refusal.compacted().value(), "compaction answers", "%d: %s", at, refusal);
             }
-            Answered<Answer.OfRange> answered = outcome.answer();
+            Revisioned<OperationResult.OfRange> answered = outcome.answer();
             if (answered != null) {
                 Violation.unless(at == 0 || at >= compacted, "compaction answers", "%d of %d", at, compacted);
                 checkFresh(floor, answered.revision().value());
@@ -350,10 +355,10 @@ final class Client {
             }
         };
         if (isLinearizable) {
-            this.<Answered<Answer.OfRange>>read(
+            this.<Revisioned<OperationResult.OfRange>>read(
                     member, () -> member.store().range(range, Consistency.LINEARIZABLE), judge);
         } else {
-            this.<Answered<Answer.OfRange>>read(
+            this.<Revisioned<OperationResult.OfRange>>read(
                     member, () -> member.store().range(range, Consistency.SERIALIZABLE), judge);
         }
     }
@@ -379,12 +384,13 @@ final class Client {
         Key key = Fences.KEY;
         String value = "f" + fence.term() + ":" + freshValue();
         Operation.Txn txn = only(new Operation.Put(key, Bytes.utf8(value)));
-        this.<Answered<Answer.OfTxn>>write(member, () -> member.store().txn(txn, fence), outcome -> {
-            Answered<Answer.OfTxn> answered = outcome.answer();
-            if (answered != null) {
-                ledger.acknowledged(key, value, answered.revision().value());
-            }
-        });
+        this.<Revisioned<OperationResult.OfTxn>>write(
+                member, () -> member.store().txn(txn, fence), outcome -> {
+                    Revisioned<OperationResult.OfTxn> answered = outcome.answer();
+                    if (answered != null) {
+                        ledger.acknowledged(key, value, answered.revision().value());
+                    }
+                });
         Bytes entry = member.takeProposing();
         if (entry != null) {
             world.commits().fenced(entry, fence.term());

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class Cluster {
     private static final Membership NOBODY = new Membership(List.of(), List.of());
 
-    private final World world;
+    private final SimulationContext world;
     private final Map<Integer, SimulatedMember> members = new TreeMap<>();
     private int lastId;
 
-    Cluster(World world, int size) {
+    Cluster(SimulationContext world, int size) {
         this.world = world;
         List<Integer> ids = new ArrayList<>();
         for (int id = 1; id <= size; id++) {

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class Fences {
     static final Key KEY = Key.of("f");
 
-    private final World world;
+    private final SimulationContext world;
     private final Cluster cluster;
     private final List<Long> terms = new ArrayList<>();
     private final Map<String, Written> writes = new TreeMap<>();
 
-    Fences(World world, Cluster cluster) {
+    Fences(SimulationContext world, Cluster cluster) {
         this.world = world;
         this.cluster = cluster;
     }

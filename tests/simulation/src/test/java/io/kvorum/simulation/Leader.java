@@ -14,8 +14,8 @@ final class Leader {
     private static final int MOST_ENTRIES_A_MESSAGE = 8;
     private static final long PATIENCE_MICROS = 400_000;
 
-    private final Peer peer;
-    private final Journal journal;
+    private final RaftPeer peer;
+    private final SimulatedDiskLog journal;
     private final long term;
     private final Map<Integer, Progress> progress = new TreeMap<>();
     private final List<Barrier> barriers = new ArrayList<>();
@@ -26,7 +26,7 @@ final class Leader {
     private boolean isOver;
     private int ticks;
 
-    Leader(Peer peer) {
+    Leader(RaftPeer peer) {
         this.peer = peer;
         this.journal = peer.journal;
         this.term = journal.term();

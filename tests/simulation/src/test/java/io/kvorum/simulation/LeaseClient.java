@@ -3,11 +3,11 @@ package io.kvorum.simulation;
 import io.kvorum.engine.LeaseEntries;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.StoreException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Grants leases, attaches keys, renews the leases for a while and then releases them. Not thread-safe. */
 final class LeaseClient {
     private final int id;
-    private final World world;
+    private final SimulationContext world;
     private final Cluster cluster;
-    private final Ledger ledger;
+    private final ClientHistory ledger;
     private @Nullable LeaseId lease;
     private boolean isGranted;
     private boolean isOver;
@@ -25,7 +25,7 @@ final class LeaseClient {
     private int lastLease;
     private int lastKey;
 
-    LeaseClient(int id, World world, Cluster cluster, Ledger ledger) {
+    LeaseClient(int id, SimulationContext world, Cluster cluster, ClientHistory ledger) {
         this.id = id;
         this.world = world;
         this.cluster = cluster;
@@ -102,16 +102,17 @@ final class LeaseClient {
         String value = "k" + ++lastKey;
         Operation.Put put = new Operation.Put(key, Bytes.utf8(value), now, false, false, false);
         Operation.Txn txn = new Operation.Txn(List.of(), List.of(put), List.of());
-        member.calls().<Answered<Answer.OfTxn>>write(() -> member.store().txn(txn), outcome -> {
-            Answered<Answer.OfTxn> answered = outcome.answer();
-            if (answered != null) {
-                ledger.acknowledged(key, value, answered.revision().value());
-            }
-            if (outcome instanceof Outcome.Failed<?> failed
-                    && failed.failure() instanceof StoreException.LeaseNotFound) {
-                Violation.unless(world.leases().isOver(now), "a lease is there until it ends", "%s", now);
-            }
-        });
+        member.calls()
+                .<Revisioned<OperationResult.OfTxn>>write(() -> member.store().txn(txn), outcome -> {
+                    Revisioned<OperationResult.OfTxn> answered = outcome.answer();
+                    if (answered != null) {
+                        ledger.acknowledged(key, value, answered.revision().value());
+                    }
+                    if (outcome instanceof Outcome.Failed<?> failed
+                            && failed.failure() instanceof StoreException.LeaseNotFound) {
+                        Violation.unless(world.leases().isOver(now), "a lease is there until it ends", "%s", now);
+                    }
+                });
     }
 
     private void revoke(SimulatedMember member, LeaseId now) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberLog implements ReplicatedLog {
     private final MemberId self;
-    private final Doorbell bell;
+    private final CallSignals bell;
     private final boolean answersBarriersItself;
     private @Nullable StateMachine machine;
     private volatile Leadership leadership = new Leadership(0, null, false);
@@ -36,7 +36,7 @@ final class MemberLog implements ReplicatedLog {
 
     private final Deque<CompletableFuture<Long>> barriers = new ArrayDeque<>();
 
-    MemberLog(int self, Doorbell bell, boolean answersBarriersItself) {
+    MemberLog(int self, CallSignals bell, boolean answersBarriersItself) {
         this.self = new MemberId(self);
         this.bell = bell;
         this.answersBarriersItself = answersBarriersItself;

@@ -8,14 +8,14 @@ import java.util.function.BiConsumer;
 
 /** Delays, duplicates, reorders and drops messages. Not thread-safe. */
 final class Network {
-    private final Agenda agenda;
+    private final EventQueue agenda;
     private final Map<Integer, BiConsumer<Integer, Message>> doors = new TreeMap<>();
     private final Set<String> cut = new TreeSet<>();
     private double loss;
     private double duplication;
     private double slowness;
 
-    Network(Agenda agenda) {
+    Network(EventQueue agenda) {
         this.agenda = agenda;
     }
 

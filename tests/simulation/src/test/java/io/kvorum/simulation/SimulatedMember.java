@@ -6,15 +6,15 @@ import io.kvorum.engine.FrozenClock;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.StateMachine;
-import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
 import io.kvorum.store.WatchRequest;
@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  * One member across all its starts and crashes: the real store on the simulated log. After each log operation it compares the store with
  * those of the other members. Not thread-safe.
  */
-final class SimulatedMember implements Peer.Host {
+final class SimulatedMember implements RaftPeer.Host {
     /** In real time, and never reached, because the log times calls out in virtual time. */
     private static final Duration REQUEST_DEADLINE = Duration.ofMinutes(2);
 
     final int id;
-    final Journal journal;
-    private final World world;
+    final SimulatedDiskLog journal;
+    private final SimulationContext world;
     private final Path folder;
     private final long historyBytes;
     private @Nullable Running running;
@@ -60,15 +60,15 @@ final class SimulatedMember implements Peer.Host {
 
     /** The member from a start to a crash. */
     record Running(
-            EmbeddedStore store, MemberLog log, StateMachine machine, Peer peer, Calls calls, LeaseKeeper keeper) {}
+            EmbeddedStore store, MemberLog log, StateMachine machine, RaftPeer peer, Calls calls, LeaseTimer keeper) {}
 
     private @Nullable WatchStream observer;
     private @Nullable Bytes proposing;
 
-    SimulatedMember(int id, Membership membership, World world) {
+    SimulatedMember(int id, Membership membership, SimulationContext world) {
         this.id = id;
         this.world = world;
-        this.journal = new Journal(membership);
+        this.journal = new SimulatedDiskLog(membership);
         this.folder = world.scratch().resolve("member-" + id);
         this.historyBytes = world.agenda().chance(0.5) ? world.agenda().between(500, 20_000) : 1 << 20;
     }
@@ -111,9 +111,9 @@ final class SimulatedMember implements Peer.Host {
         if (oldCopy != null && world.mutant() == Mutant.FORGETS_WHAT_IT_APPLIED) {
             log.machine().loadSnapshot(ownCopy(oldCopy));
         }
-        Peer peer = new Peer(world.agenda(), world.network(), id, journal, this);
+        RaftPeer peer = new RaftPeer(world.agenda(), world.network(), id, journal, this);
         Calls calls = new Calls(world.bell(), log, peer, entry -> proposing = entry);
-        LeaseKeeper keeper = new LeaseKeeper(world, id, peer::propose);
+        LeaseTimer keeper = new LeaseTimer(world, id, peer::propose);
         running = new Running(store, log, log.machine(), peer, calls, keeper);
         long revision = revision();
         Violation.unless(
@@ -323,7 +323,8 @@ final class SimulatedMember implements Peer.Host {
     }
 
     private void checkState() {
-        Answered<Answer.OfRange> all = store().range(new Operation.Range(KeyRange.all()), Consistency.SERIALIZABLE);
+        Revisioned<OperationResult.OfRange> all =
+                store().range(new Operation.Range(KeyRange.all()), Consistency.SERIALIZABLE);
         Violation.unless(
                 all.revision().value() == seen
                         && all.answer().items().equals(world.history().items(seen, KeyRange.all())),

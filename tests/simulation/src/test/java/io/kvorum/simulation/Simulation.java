@@ -1,6 +1,6 @@
 package io.kvorum.simulation;
 
-import io.kvorum.engine.Upkeep;
+import io.kvorum.engine.Maintenance;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
@@ -20,35 +20,35 @@ final class Simulation {
     private static final long CALM_MICROS = 30_000_000;
     private static final int CLIENTS = 4;
 
-    private final Agenda agenda;
-    private final World world;
+    private final EventQueue agenda;
+    private final SimulationContext world;
     private final Cluster cluster;
-    private final Ledger ledger;
+    private final ClientHistory ledger;
     private final Fences fences;
-    private final Chaos chaos;
+    private final FaultScheduler chaos;
     private final List<Client> clients = new ArrayList<>();
     private final List<LeaseClient> leaseClients = new ArrayList<>();
     private final List<WatchClient> watches = new ArrayList<>();
     private final int size;
 
     private Simulation(long seed, Mutant mutant, Path scratch, Path library) {
-        agenda = new Agenda(new Random(seed));
-        World built = new World(
+        agenda = new EventQueue(new Random(seed));
+        SimulationContext built = new SimulationContext(
                 agenda,
                 new Network(agenda),
-                new Doorbell(),
+                new CallSignals(),
                 new History(),
                 new Commits(),
-                new LeaseLedger(),
+                new LeaseGuarantees(),
                 mutant,
                 scratch,
                 library);
         world = built;
         size = mutant == Mutant.NONE ? List.of(1, 3, 3, 3, 5).get((int) agenda.between(0, 4)) : 3;
         cluster = new Cluster(world, size);
-        ledger = new Ledger(world.history());
+        ledger = new ClientHistory(world.history());
         fences = new Fences(world, cluster);
-        chaos = new Chaos(world, cluster, size == 3 && mutant == Mutant.NONE && agenda.chance(0.5));
+        chaos = new FaultScheduler(world, cluster, size == 3 && mutant == Mutant.NONE && agenda.chance(0.5));
         for (int id = 1; id <= CLIENTS; id++) {
             clients.add(new Client(id, world, cluster, ledger, fences));
         }
@@ -148,7 +148,7 @@ final class Simulation {
 
     /** Compares etcd's history hash, which must not depend on how many compacted rows each member has deleted. */
     private void checkHashes() {
-        List<Upkeep.HistoryHash> hashes = cluster.up().stream()
+        List<Maintenance.HistoryHash> hashes = cluster.up().stream()
                 .filter(cluster::belongs)
                 .map(member -> member.store().upkeep().hashHistory(Revision.ZERO))
                 .toList();

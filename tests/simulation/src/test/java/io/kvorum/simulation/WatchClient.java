@@ -2,11 +2,11 @@ package io.kvorum.simulation;
 
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
 import io.kvorum.store.WatchRequest;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * history. Not thread-safe.
  */
 final class WatchClient {
-    private final World world;
+    private final SimulationContext world;
     private final Cluster cluster;
     private final KeyRange range;
     private @Nullable SimulatedMember member;
@@ -31,7 +31,7 @@ final class WatchClient {
     private boolean isOver;
     private long eventsSeen;
 
-    WatchClient(World world, Cluster cluster, KeyRange range) {
+    WatchClient(SimulationContext world, Cluster cluster, KeyRange range) {
         this.world = world;
         this.cluster = cluster;
         this.range = range;
@@ -115,7 +115,8 @@ final class WatchClient {
     private void startAnew(SimulatedMember at, StoreException.Compacted e) {
         Violation.unless(next < e.compacted().value(), "compaction answers", "%d is rejected with %s", next, e);
         stream = null;
-        Answered<Answer.OfRange> all = at.store().range(new Operation.Range(range), Consistency.SERIALIZABLE);
+        Revisioned<OperationResult.OfRange> all =
+                at.store().range(new Operation.Range(range), Consistency.SERIALIZABLE);
         next = Math.max(next, all.revision().value() + 1);
     }
 

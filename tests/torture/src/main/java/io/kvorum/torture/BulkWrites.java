@@ -17,11 +17,11 @@ final class BulkWrites {
     private static final String PREFIX_END = "bulk0";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final Door door;
-    private final Tally tally;
+    private final MemberConnection door;
+    private final RunStatistics tally;
     private final Random random;
 
-    BulkWrites(Door door, Tally tally, Random random) {
+    BulkWrites(MemberConnection door, RunStatistics tally, Random random) {
         this.door = door;
         this.tally = tally;
         this.random = random;
@@ -71,7 +71,7 @@ final class BulkWrites {
     }
 
     /** Deletes the keys and their history, and shrinks the members' files. */
-    void delete(List<Door> members) {
+    void delete(List<MemberConnection> members) {
         try {
             long revision = door.kv(TIMEOUT)
                     .deleteRange(DeleteRangeRequest.newBuilder()

@@ -1,8 +1,8 @@
 package io.kvorum.torture;
 
 import io.kvorum.simulation.linearizability.Transactions.Input;
-import io.kvorum.torture.Deed.Echo;
-import io.kvorum.torture.Deed.Versioned;
+import io.kvorum.torture.Operation.Echo;
+import io.kvorum.torture.Operation.Versioned;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +40,7 @@ final class Clients {
     }
 
     /** Writes, reads, deletes and swaps single keys. */
-    void registers(Caller caller) throws InterruptedException {
+    void registers(RecordingClient caller) throws InterruptedException {
         Random random = caller.random();
         Optional<String> seen = Optional.empty();
         while (!isOver.getAsBoolean()) {
@@ -58,7 +58,7 @@ final class Clients {
         }
     }
 
-    private @Nullable Echo swap(Caller caller, String key, Optional<String> seen) {
+    private @Nullable Echo swap(RecordingClient caller, String key, Optional<String> seen) {
         Echo found = caller.call(key, read(key));
         Optional<String> expected =
                 found == null ? seen : found.values().getFirst().map(Versioned::value);
@@ -78,7 +78,7 @@ final class Clients {
     }
 
     /** Transfers amounts between the current bank's accounts, and reads them all before and after. */
-    void transfers(Caller caller) throws InterruptedException {
+    void transfers(RecordingClient caller) throws InterruptedException {
         Random random = caller.random();
         List<Optional<String>> balances = List.of();
         String last = "";
@@ -126,7 +126,7 @@ final class Clients {
     }
 
     private @Nullable Echo transfer(
-            Caller caller, String bank, List<String> accounts, List<Optional<String>> balances) {
+            RecordingClient caller, String bank, List<String> accounts, List<Optional<String>> balances) {
         Random random = caller.random();
         int from = random.nextInt(ACCOUNTS);
         int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
@@ -150,10 +150,10 @@ final class Clients {
     }
 
     /** Makes serializable reads from one member at a time. */
-    void staleReads(Caller caller) throws InterruptedException {
+    void staleReads(RecordingClient caller) throws InterruptedException {
         Random random = caller.random();
         while (!isOver.getAsBoolean()) {
-            Seat seat = caller.anySeat();
+            MemberSlot seat = caller.anySeat();
             for (int i = 20 + random.nextInt(200); i > 0 && !isOver.getAsBoolean(); i--) {
                 String key = key(random);
                 Echo echo = caller.call(seat, key, read(key), true);

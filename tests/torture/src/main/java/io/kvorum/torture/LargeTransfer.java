@@ -1,6 +1,6 @@
 package io.kvorum.torture;
 
-import io.kvorum.torture.Trouble.Parts;
+import io.kvorum.torture.FaultInjector.Parts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -19,13 +19,13 @@ final class LargeTransfer {
     private static final Duration ALLOWANCE = Duration.ofMinutes(2);
 
     private final Parts parts;
-    private final Rack rack;
-    private final Plan.CatchUp plan;
+    private final MemberSlots rack;
+    private final FaultPlan.CatchUp plan;
     private final Random random;
     private final AtomicBoolean isOver = new AtomicBoolean();
     private final AtomicLong longestPauseNanos = new AtomicLong();
 
-    LargeTransfer(Parts parts, Plan.CatchUp plan, Random random) {
+    LargeTransfer(Parts parts, FaultPlan.CatchUp plan, Random random) {
         this.parts = parts;
         this.rack = parts.rack();
         this.plan = plan;
@@ -34,8 +34,8 @@ final class LargeTransfer {
 
     /** Returns a line with the result. */
     String run() throws InterruptedException {
-        List<Seat> followers = parts.membership().followers();
-        Seat receiver = followers.getFirst();
+        List<MemberSlot> followers = parts.membership().followers();
+        MemberSlot receiver = followers.getFirst();
         var writes = new BulkWrites(rack.door(followers.getLast().host()), parts.tally(), random);
         rack.kill(receiver);
         fill(writes);
@@ -97,10 +97,10 @@ final class LargeTransfer {
         }
     }
 
-    private boolean servesReads(Seat seat) {
-        Door door = rack.door(seat.host());
+    private boolean servesReads(MemberSlot seat) {
+        MemberConnection door = rack.door(seat.host());
         door.retryNow();
-        return Trouble.revision(door, READ_TIMEOUT).isPresent();
+        return FaultInjector.revision(door, READ_TIMEOUT).isPresent();
     }
 
     private Duration limit() {

@@ -12,15 +12,15 @@ final class LargeValues {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_BYTES = 1_400_000;
 
-    private final Tally tally;
+    private final RunStatistics tally;
     private final Random random;
 
-    LargeValues(Tally tally, Random random) {
+    LargeValues(RunStatistics tally, Random random) {
         this.tally = tally;
         this.random = random;
     }
 
-    void write(Door door, int count) {
+    void write(MemberConnection door, int count) {
         ByteString key = ByteString.copyFromUtf8("large/" + random.nextLong());
         try {
             for (int i = 0; i < count; i++) {

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.kvorum.torture.Book.LeaseStory;
+import io.kvorum.torture.OperationLog.LeaseStory;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -18,15 +18,21 @@ import java.util.function.BooleanSupplier;
 
 /** Grants leases, keeps some alive for a while, and lets all expire. Not thread-safe. */
 final class LeaseHolder {
-    private final Rack rack;
+    private final MemberSlots rack;
     private final Random random;
-    private final Book book;
-    private final Tally tally;
+    private final OperationLog book;
+    private final RunStatistics tally;
     private final String prefix;
     private final BooleanSupplier isOver;
     private int taken;
 
-    LeaseHolder(Caller caller, Rack rack, Book book, Tally tally, String prefix, BooleanSupplier isOver) {
+    LeaseHolder(
+            RecordingClient caller,
+            MemberSlots rack,
+            OperationLog book,
+            RunStatistics tally,
+            String prefix,
+            BooleanSupplier isOver) {
         this.rack = rack;
         this.random = caller.random();
         this.book = book;
@@ -46,7 +52,7 @@ final class LeaseHolder {
         }
     }
 
-    private Door anyDoor() {
+    private MemberConnection anyDoor() {
         var doors = rack.doors();
         return doors.get(random.nextInt(doors.size()));
     }

@@ -87,14 +87,14 @@ public final class Main implements Callable<Integer> {
         });
     }
 
-    private Plan plan() {
+    private FaultPlan plan() {
         if (catchUpMegabytes != null) {
-            return new Plan.CatchUp(catchUpMegabytes, kbitPerSecond, Duration.ofSeconds(1));
+            return new FaultPlan.CatchUp(catchUpMegabytes, kbitPerSecond, Duration.ofSeconds(1));
         }
         return switch (only) {
-            case null -> new Plan.Everything();
-            case TRANSFERS -> new Plan.Transfers();
-            case BACKLOGS -> new Plan.Backlogs();
+            case null -> new FaultPlan.Everything();
+            case TRANSFERS -> new FaultPlan.Transfers();
+            case BACKLOGS -> new FaultPlan.Backlogs();
         };
     }
 

@@ -25,21 +25,21 @@ final class Membership {
     private static final Duration PATIENCE = Duration.ofSeconds(4);
     private static final Duration PROMOTION = Duration.ofSeconds(15);
 
-    private final Rack rack;
-    private final Tally tally;
+    private final MemberSlots rack;
+    private final RunStatistics tally;
     /** The IDs that have had data. Restarting one with an empty directory would lose its votes and acknowledged entries. */
     private final Set<Long> everStarted = new HashSet<>();
 
-    Membership(Rack rack, Tally tally) {
+    Membership(MemberSlots rack, RunStatistics tally) {
         this.rack = rack;
         this.tally = tally;
     }
 
     /** The leader's slot, if any member knows it. */
-    Optional<Seat> leader() {
-        Seat found = null;
+    Optional<MemberSlot> leader() {
+        MemberSlot found = null;
         long newestTerm = -1;
-        for (Seat seat : rack.taken()) {
+        for (MemberSlot seat : rack.taken()) {
             Optional<StatusResponse> status = seat.isRunning() ? status(seat) : Optional.empty();
             boolean leads = status.isPresent()
                     && status.get().getLeader() != 0
@@ -52,14 +52,14 @@ final class Membership {
         return Optional.ofNullable(found);
     }
 
-    List<Seat> followers() {
-        Optional<Seat> leader = leader();
+    List<MemberSlot> followers() {
+        Optional<MemberSlot> leader = leader();
         return rack.taken().stream()
                 .filter(seat -> !leader.equals(Optional.of(seat)))
                 .toList();
     }
 
-    Optional<StatusResponse> status(Seat seat) {
+    Optional<StatusResponse> status(MemberSlot seat) {
         try {
             return Optional.of(rack.door(seat.host())
                     .maintenance(Duration.ofMillis(700))
@@ -71,7 +71,7 @@ final class Membership {
 
     /** The member list, from a linearizable read. */
     synchronized Optional<List<Member>> list() {
-        for (Seat seat : rack.taken()) {
+        for (MemberSlot seat : rack.taken()) {
             if (seat.isRunning()) {
                 try {
                     List<Member> members = rack.door(seat.host())
@@ -89,7 +89,7 @@ final class Membership {
         return Optional.empty();
     }
 
-    private Optional<Member> memberOn(Seat seat, List<Member> members) {
+    private Optional<Member> memberOn(MemberSlot seat, List<Member> members) {
         String url = rack.peerUrl(seat.host());
         return members.stream()
                 .filter(member -> member.getPeerURLsList().contains(url))
@@ -98,9 +98,9 @@ final class Membership {
 
     /** Adds a member, if there is a free slot. */
     synchronized void add() throws InterruptedException {
-        Optional<Seat> free =
+        Optional<MemberSlot> free =
                 rack.seats().stream().filter(seat -> !seat.isTaken()).findFirst();
-        Optional<Seat> leader = leader();
+        Optional<MemberSlot> leader = leader();
         if (free.isEmpty() || leader.isEmpty()) {
             return;
         }
@@ -119,7 +119,7 @@ final class Membership {
         }
     }
 
-    private void seatNew(Seat seat, long id) throws InterruptedException {
+    private void seatNew(MemberSlot seat, long id) throws InterruptedException {
         everStarted.add(id);
         rack.startAdded(seat, id);
         long end = System.nanoTime() + PROMOTION.toNanos();
@@ -130,7 +130,7 @@ final class Membership {
 
     private boolean promote(long id) {
         try {
-            Optional<Seat> leader = leader();
+            Optional<MemberSlot> leader = leader();
             if (leader.isEmpty()) {
                 return false;
             }
@@ -145,10 +145,10 @@ final class Membership {
     }
 
     /** Removes a member, and deletes its data once the removal is certain. */
-    synchronized void remove(Seat seat) {
+    synchronized void remove(MemberSlot seat) {
         Optional<List<Member>> members = list();
         Optional<Member> member = members.flatMap(all -> memberOn(seat, all));
-        Optional<Seat> leader = leader();
+        Optional<MemberSlot> leader = leader();
         if (member.isPresent() && leader.isPresent()) {
             try {
                 rack.door(leader.get().host())
@@ -180,7 +180,7 @@ final class Membership {
     }
 
     /** Returns true if the other members report that this one was removed. */
-    synchronized boolean isOut(Seat seat) {
+    synchronized boolean isOut(MemberSlot seat) {
         return list().map(all -> memberOn(seat, all).isEmpty()).orElse(false);
     }
 
@@ -191,7 +191,7 @@ final class Membership {
             return false;
         }
         List<Member> members = listed.get();
-        for (Seat seat : new ArrayList<>(rack.taken())) {
+        for (MemberSlot seat : new ArrayList<>(rack.taken())) {
             Optional<Member> member = memberOn(seat, members);
             if (member.isEmpty()) {
                 rack.clear(seat);
@@ -206,7 +206,7 @@ final class Membership {
                 return false;
             }
         }
-        for (Seat seat : rack.seats()) {
+        for (MemberSlot seat : rack.seats()) {
             Optional<Member> member = memberOn(seat, members);
             if (member.isPresent() && !seat.isTaken()) {
                 adopt(seat, member.get().getID());
@@ -221,7 +221,7 @@ final class Membership {
     }
 
     /** Starts a member that was added although the response was lost. */
-    private void adopt(Seat seat, long id) throws InterruptedException {
+    private void adopt(MemberSlot seat, long id) throws InterruptedException {
         if (everStarted.contains(id)) {
             throw new IllegalStateException("member %x is listed, but its data is gone".formatted(id));
         }

@@ -20,19 +20,19 @@ final class Recovery {
     private static final Duration UNTIL_LATE = Duration.ofSeconds(20);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    private final Site site;
-    private final Rack rack;
+    private final Testbed site;
+    private final MemberSlots rack;
     private final Membership membership;
-    private final Tally tally;
-    private final Verdict verdict;
+    private final RunStatistics tally;
+    private final Violations verdict;
     private final Duration limit;
 
-    Recovery(Trouble.Parts parts) {
+    Recovery(FaultInjector.Parts parts) {
         this(parts, LIMIT);
     }
 
     /** @param limit the time within which the members must recover */
-    Recovery(Trouble.Parts parts, Duration limit) {
+    Recovery(FaultInjector.Parts parts, Duration limit) {
         this.limit = limit;
         this.site = parts.site();
         this.rack = parts.rack();
@@ -43,14 +43,14 @@ final class Recovery {
 
     /** @return true if the cluster recovered */
     boolean recover() throws InterruptedException {
-        for (Seat seat : rack.seats()) {
+        for (MemberSlot seat : rack.seats()) {
             site.heal(seat.host());
             site.freeDisk(seat.host());
             rack.resume(seat);
             rack.restart(seat);
         }
         rack.retryConnections();
-        Optional<Seat> silent;
+        Optional<MemberSlot> silent;
         do {
             boolean isWhole = await(
                     () -> {
@@ -80,8 +80,8 @@ final class Recovery {
         return verdict.isClean();
     }
 
-    private Optional<Seat> silent() throws InterruptedException {
-        for (Seat seat : rack.taken()) {
+    private Optional<MemberSlot> silent() throws InterruptedException {
+        for (MemberSlot seat : rack.taken()) {
             if (!answers(seat)) {
                 return Optional.of(seat);
             }
@@ -90,7 +90,7 @@ final class Recovery {
     }
 
     /** Restarts a stopped member, so that the round can be checked. */
-    private void wake(Seat seat) {
+    private void wake(MemberSlot seat) {
         if (seat.isRunning() && hasStopped(rack.door(seat.host()))) {
             rack.stoppedByItself(seat);
             rack.kill(seat);
@@ -98,7 +98,7 @@ final class Recovery {
         rack.restart(seat);
     }
 
-    private static boolean hasStopped(Door door) {
+    private static boolean hasStopped(MemberConnection door) {
         try {
             door.kv(PATIENCE)
                     .range(RangeRequest.newBuilder()
@@ -122,16 +122,17 @@ final class Recovery {
 
     private String ends() {
         var text = new StringBuilder();
-        for (Seat seat : rack.taken()) {
+        for (MemberSlot seat : rack.taken()) {
             text.append("%nh%d: %s".formatted(seat.host(), rack.logEnd(seat, 1500)));
         }
         return text.toString();
     }
 
     /** Takes a thread dump of a member that responds late, because one that never recovers needs an administrator. */
-    private boolean answers(Seat seat) throws InterruptedException {
-        Door door = rack.door(seat.host());
-        BooleanSupplier hasAnswered = () -> Trouble.revision(door, PATIENCE).isPresent();
+    private boolean answers(MemberSlot seat) throws InterruptedException {
+        MemberConnection door = rack.door(seat.host());
+        BooleanSupplier hasAnswered =
+                () -> FaultInjector.revision(door, PATIENCE).isPresent();
         if (await(hasAnswered, UNTIL_LATE)) {
             return true;
         }
@@ -162,7 +163,7 @@ final class Recovery {
     /** The latest revision, from a linearizable read. */
     Optional<Long> revision() {
         return rack.doors().stream()
-                .map(door -> Trouble.revision(door, PATIENCE))
+                .map(door -> FaultInjector.revision(door, PATIENCE))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
@@ -170,7 +171,7 @@ final class Recovery {
     /** Checks that all members have the same history up to a revision. */
     void compareHashes(long revision) throws InterruptedException {
         Map<Integer, String> hashes = new TreeMap<>();
-        for (Seat seat : rack.taken()) {
+        for (MemberSlot seat : rack.taken()) {
             await(() -> hash(seat, revision, hashes));
         }
         boolean isSame = hashes.values().stream().distinct().count() == 1
@@ -182,7 +183,7 @@ final class Recovery {
         }
     }
 
-    private boolean hash(Seat seat, long revision, Map<Integer, String> hashes) {
+    private boolean hash(MemberSlot seat, long revision, Map<Integer, String> hashes) {
         @Nullable HashKVResponse answer;
         try {
             answer = rack.door(seat.host())

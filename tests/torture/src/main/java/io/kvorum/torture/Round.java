@@ -1,6 +1,6 @@
 package io.kvorum.torture;
 
-import io.kvorum.torture.Trouble.Parts;
+import io.kvorum.torture.FaultInjector.Parts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,23 +24,23 @@ final class Round {
     private static final Duration CATCH_UP = Duration.ofSeconds(40);
 
     private final Parts parts;
-    private final Tally tally;
+    private final RunStatistics tally;
     private final Recovery recovery;
-    private final Book book;
+    private final OperationLog book;
     private final Random random;
     private final String prefix;
     private final boolean hasTransfers;
     private final AtomicBoolean clientsAreOver = new AtomicBoolean();
     private final AtomicBoolean watchersAreOver = new AtomicBoolean();
     private final List<Thread> clients = new ArrayList<>();
-    private final List<Watching> watchers = new ArrayList<>();
+    private final List<WatchClient> watchers = new ArrayList<>();
     private final List<Thread> watcherThreads = new ArrayList<>();
 
     Round(Parts parts, int number, long seed, boolean hasTransfers) {
         this.parts = parts;
         this.tally = parts.tally();
         this.recovery = new Recovery(parts);
-        this.book = new Book(parts.verdict());
+        this.book = new OperationLog(parts.verdict());
         this.random = new Random(seed * 31 + number);
         this.prefix = "round" + number;
         this.hasTransfers = hasTransfers;
@@ -81,12 +81,12 @@ final class Round {
                                             .formatted(watcher.name(), watcher.next() - 1, last)));
             recovery.compareHashes(last);
         }
-        new Judge(book, tally).judge();
+        new HistoryChecker(book, tally).judge();
     }
 
     private void startWatchers(long firstRevision) {
         for (int i = 0; i < WATCHERS; i++) {
-            var watching = new Watching(
+            var watching = new WatchClient(
                     "watcher " + i,
                     parts.rack(),
                     new Random(random.nextLong()),
@@ -99,7 +99,7 @@ final class Round {
     }
 
     private interface Life {
-        void live(Caller caller) throws InterruptedException;
+        void live(RecordingClient caller) throws InterruptedException;
     }
 
     private void startClients() {
@@ -115,7 +115,7 @@ final class Round {
 
     private void start(Life life) {
         int number = clients.size();
-        var caller = new Caller(number, parts.rack(), new Random(random.nextLong()), book, tally);
+        var caller = new RecordingClient(number, parts.rack(), new Random(random.nextLong()), book, tally);
         clients.add(Thread.ofVirtual().name("client-" + number).start(() -> {
             try {
                 life.live(caller);
@@ -148,12 +148,12 @@ final class Round {
     }
 
     private void makeTrouble(Duration length) throws InterruptedException {
-        var faults = new Trouble(parts, new Random(random.nextLong()), this::mayCompactTo);
-        var upkeep = new Trouble(parts, new Random(random.nextLong()), this::mayCompactTo);
-        Schedule faultSchedule = hasTransfers
-                ? Schedule.transfers(random, length)
-                : Schedule.faults(random, length, parts.site().hasFaults());
-        Schedule upkeepSchedule = Schedule.upkeep(random, length);
+        var faults = new FaultInjector(parts, new Random(random.nextLong()), this::mayCompactTo);
+        var upkeep = new FaultInjector(parts, new Random(random.nextLong()), this::mayCompactTo);
+        FaultSchedule faultSchedule = hasTransfers
+                ? FaultSchedule.transfers(random, length)
+                : FaultSchedule.faults(random, length, parts.site().hasFaults());
+        FaultSchedule upkeepSchedule = FaultSchedule.upkeep(random, length);
         long end = System.nanoTime() + length.toNanos();
         Thread administrator = Thread.ofVirtual().name("upkeep").start(() -> {
             try {
@@ -168,7 +168,7 @@ final class Round {
 
     /** A revision that every watcher received long ago. */
     private long mayCompactTo() {
-        return watchers.stream().mapToLong(Watching::next).min().orElse(0) - HISTORY_KEPT;
+        return watchers.stream().mapToLong(WatchClient::next).min().orElse(0) - HISTORY_KEPT;
     }
 
     /** Writes all requests and responses of the clients. */
@@ -177,7 +177,7 @@ final class Round {
             Files.createDirectories(folder);
             Files.write(
                     folder.resolve(prefix + "-calls.txt"),
-                    book.deeds().stream().map(Deed::toString).toList());
+                    book.deeds().stream().map(Operation::toString).toList());
             Files.write(
                     folder.resolve(prefix + "-history.txt"), book.chronicle().lines());
             Files.write(

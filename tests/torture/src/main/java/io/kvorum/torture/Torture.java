@@ -1,7 +1,7 @@
 package io.kvorum.torture;
 
 import io.kvorum.server.Logging;
-import io.kvorum.torture.Trouble.Parts;
+import io.kvorum.torture.FaultInjector.Parts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,23 +28,24 @@ public final class Torture {
     private static final Duration START = Duration.ofMinutes(4);
 
     /** The pause is generous, because a run may share the host. */
-    private static final Plan.CatchUp OCCASIONAL_CATCH_UP = new Plan.CatchUp(150, 100_000, Duration.ofSeconds(3));
+    private static final FaultPlan.CatchUp OCCASIONAL_CATCH_UP =
+            new FaultPlan.CatchUp(150, 100_000, Duration.ofSeconds(3));
 
     private static final int ROUNDS_PER_CYCLE = 10;
 
     private final long seed;
-    private final Plan plan;
+    private final FaultPlan plan;
     private final Consumer<String> out;
     private final Path folder;
-    private final Tally tally = new Tally();
-    private final Verdict verdict = new Verdict();
+    private final RunStatistics tally = new RunStatistics();
+    private final Violations verdict = new Violations();
 
     /** @param out receives progress lines */
     public Torture(long seed, Consumer<String> out) {
-        this(seed, new Plan.Everything(), out);
+        this(seed, new FaultPlan.Everything(), out);
     }
 
-    Torture(long seed, Plan plan, Consumer<String> out) {
+    Torture(long seed, FaultPlan plan, Consumer<String> out) {
         this.plan = plan;
         this.seed = seed;
         this.out = out;
@@ -53,7 +54,7 @@ public final class Torture {
 
     /** The reason why this host cannot inject network and disk faults; empty if it can. */
     public static Optional<String> whyNoFaults() {
-        return LabSite.whyNot();
+        return LabTestbed.whyNot();
     }
 
     /** Returns the violations. If there are any, the files needed to investigate them are kept. */
@@ -69,19 +70,19 @@ public final class Torture {
 
     List<String> run(Duration length, @Nullable Trial trial) throws InterruptedException {
         Logging.start(false);
-        Rack.delete(folder);
+        MemberSlots.delete(folder);
         createFolder();
         Optional<String> noFaults = whyNoFaults();
         noFaults.ifPresent(reason -> out.accept("injecting only process faults, no network or disk faults: " + reason));
-        if (noFaults.isPresent() && !(plan instanceof Plan.Everything)) {
+        if (noFaults.isPresent() && !(plan instanceof FaultPlan.Everything)) {
             throw new IllegalStateException("limiting the bandwidth needs lab hosts: " + noFaults.get());
         }
         // a single catch-up is a benchmark, in which the copy competes with the log for the real disk
-        boolean hasSmallDisks = !(plan instanceof Plan.CatchUp);
-        try (Site site = noFaults.isEmpty()
-                        ? LabSite.up(folder, HOSTS, hasSmallDisks)
-                        : new LoopbackSite(folder, HOSTS);
-                Rack rack = new Rack(site, folder, JavaCommand.ofThisCheckout(), MEMBERS, tally)) {
+        boolean hasSmallDisks = !(plan instanceof FaultPlan.CatchUp);
+        try (Testbed site = noFaults.isEmpty()
+                        ? LabTestbed.up(folder, HOSTS, hasSmallDisks)
+                        : new LoopbackTestbed(folder, HOSTS);
+                MemberSlots rack = new MemberSlots(site, folder, JavaCommand.ofThisCheckout(), MEMBERS, tally)) {
             var parts = new Parts(site, rack, new Membership(rack, tally), tally, verdict, this::note);
             Thread progress = Thread.ofVirtual().name("progress").start(() -> tellProgress(parts));
             rack.startAll();
@@ -101,11 +102,11 @@ public final class Torture {
         tally.summary().lines().forEach(out);
         verdict.violations().forEach(violation -> out.accept("VIOLATION " + violation));
         if (verdict.isClean()) {
-            Rack.delete(folder);
+            MemberSlots.delete(folder);
         } else {
             out.accept("seed %d: the evidence is in %s".formatted(seed, folder));
         }
-        return verdict.violations().stream().map(Verdict.Violation::promise).toList();
+        return verdict.violations().stream().map(Violations.Violation::promise).toList();
     }
 
     private void createFolder() {
@@ -139,16 +140,16 @@ public final class Torture {
     private boolean step(Parts parts, int number, Duration length) throws InterruptedException {
         var random = new Random(seed * 31 + number);
         switch (plan) {
-            case Plan.CatchUp catchUp -> {
+            case FaultPlan.CatchUp catchUp -> {
                 out.accept(new LargeTransfer(parts, catchUp, random).run());
                 return false;
             }
-            case Plan.Backlogs _ -> new Backlog(parts, random).run();
-            case Plan.Transfers _ -> round(parts, number, length, true);
-            case Plan.Everything _ -> {
+            case FaultPlan.Backlogs _ -> new SendQueueBacklog(parts, random).run();
+            case FaultPlan.Transfers _ -> round(parts, number, length, true);
+            case FaultPlan.Everything _ -> {
                 switch (parts.site().hasFaults() ? number % ROUNDS_PER_CYCLE : 0) {
                     case 1, 3, 5, 7 -> round(parts, number, length, true);
-                    case 4 -> new Backlog(parts, random).run();
+                    case 4 -> new SendQueueBacklog(parts, random).run();
                     case 8 -> out.accept(new LargeTransfer(parts, OCCASIONAL_CATCH_UP, random).run());
                     default -> round(parts, number, length, false);
                 }
@@ -205,12 +206,12 @@ public final class Torture {
         }
     }
 
-    private void keepData(Rack rack) {
-        for (Seat seat : rack.taken()) {
-            Seat.Sitter sitter = seat.sitter();
+    private void keepData(MemberSlots rack) {
+        for (MemberSlot seat : rack.taken()) {
+            MemberSlot.Sitter sitter = seat.sitter();
             rack.kill(seat);
             if (sitter != null && Files.exists(sitter.data())) {
-                Rack.copy(sitter.data(), folder.resolve("data-" + sitter.name()));
+                MemberSlots.copy(sitter.data(), folder.resolve("data-" + sitter.name()));
             }
         }
     }

@@ -3,7 +3,7 @@ package io.kvorum.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvorum.torture.Trouble.Parts;
+import io.kvorum.torture.FaultInjector.Parts;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -47,48 +47,48 @@ class TortureTest {
         List<String> broken = new Torture(7, output::add).run(LENGTH, TortureTest::rollBackMost);
 
         assertThat(broken).as(() -> String.join("\n", output)).isNotEmpty();
-        Rack.delete(Path.of(System.getProperty("java.io.tmpdir"), "kvorum-torture-7"));
+        MemberSlots.delete(Path.of(System.getProperty("java.io.tmpdir"), "kvorum-torture-7"));
     }
 
     private static void rollBackMost(Parts parts) throws InterruptedException {
-        Rack rack = parts.rack();
-        List<Seat> most = rack.taken().subList(0, 2);
-        Seat last = rack.taken().get(2);
+        MemberSlots rack = parts.rack();
+        List<MemberSlot> most = rack.taken().subList(0, 2);
+        MemberSlot last = rack.taken().get(2);
         TimeUnit.SECONDS.sleep(2);
         most.forEach(rack::kill);
-        most.forEach(seat -> Rack.copy(data(seat), backup(seat)));
+        most.forEach(seat -> MemberSlots.copy(data(seat), backup(seat)));
         most.forEach(rack::restart);
         awaitAnswers(rack, most);
         TimeUnit.SECONDS.sleep(3);
         most.forEach(rack::kill);
         rack.kill(last);
-        most.forEach(seat -> Rack.delete(data(seat)));
-        most.forEach(seat -> Rack.copy(backup(seat), data(seat)));
+        most.forEach(seat -> MemberSlots.delete(data(seat)));
+        most.forEach(seat -> MemberSlots.copy(backup(seat), data(seat)));
         most.forEach(rack::restart);
         awaitAnswers(rack, most);
         TimeUnit.SECONDS.sleep(2);
         rack.restart(last);
     }
 
-    private static void awaitAnswers(Rack rack, List<Seat> seats) throws InterruptedException {
-        for (Seat seat : seats) {
+    private static void awaitAnswers(MemberSlots rack, List<MemberSlot> seats) throws InterruptedException {
+        for (MemberSlot seat : seats) {
             boolean answers = Recovery.await(
-                    () -> Trouble.revision(rack.door(seat.host()), Duration.ofSeconds(1))
+                    () -> FaultInjector.revision(rack.door(seat.host()), Duration.ofSeconds(1))
                             .isPresent(),
                     Duration.ofSeconds(30));
             assertThat(answers).as("h%d answers", seat.host()).isTrue();
         }
     }
 
-    private static Path data(Seat seat) {
-        Seat.Sitter sitter = seat.sitter();
+    private static Path data(MemberSlot seat) {
+        MemberSlot.Sitter sitter = seat.sitter();
         if (sitter == null) {
             throw new IllegalStateException("no member on host " + seat.host());
         }
         return sitter.data();
     }
 
-    private static Path backup(Seat seat) {
+    private static Path backup(MemberSlot seat) {
         return data(seat).resolveSibling("backup");
     }
 }

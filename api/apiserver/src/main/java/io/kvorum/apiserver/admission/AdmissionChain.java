@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 
 /** Runs the built-in plugins in upstream's order, followed by policies and webhooks. Thread-safe. */
 public final class AdmissionChain implements Admission {
-    private final List<Plugin> plugins;
+    private final List<AdmissionPlugin> plugins;
 
-    AdmissionChain(List<Plugin> plugins) {
+    AdmissionChain(List<AdmissionPlugin> plugins) {
         this.plugins = List.copyOf(plugins);
     }
 
@@ -25,12 +25,12 @@ public final class AdmissionChain implements Admission {
             AdmissionSettings settings,
             RandomGenerator chance) {
         return new AdmissionChain(List.of(
-                new CommonMistakes(kinds),
+                new ObjectWarnings(kinds),
                 new NamespaceLifecycle(objects),
                 new RbacEscalation(authorizer),
                 new CertificateRequester(),
-                new CertificateRights(authorizer),
-                new CertificateSubjects(),
+                new CertificateSignerAuthorization(authorizer),
+                new CertificateSubjectRestriction(),
                 new LimitRanger(objects),
                 new ServiceAccountPlugin(objects, chance),
                 new NodeRestriction(objects, authorizer),
@@ -41,15 +41,15 @@ public final class AdmissionChain implements Admission {
                 new DefaultTolerationSeconds(settings.lostNodes()),
                 new RuntimeClassPlugin(objects),
                 DefaultClass.storage(objects),
-                new StorageProtection(),
-                new ClaimResize(objects),
+                new StorageObjectInUseProtection(),
+                new PersistentVolumeClaimResize(objects),
                 DefaultClass.ingress(objects),
                 new DeviceAdminAccess(objects),
                 new LoopbackEndpoints(settings.allowsLoopbackEndpoints())));
     }
 
     /** Returns this chain with more plugins appended. */
-    public AdmissionChain followedBy(List<Plugin> last) {
+    public AdmissionChain followedBy(List<AdmissionPlugin> last) {
         return new AdmissionChain(Stream.concat(plugins.stream(), last.stream()).toList());
     }
 

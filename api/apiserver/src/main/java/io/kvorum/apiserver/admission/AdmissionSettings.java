@@ -6,8 +6,9 @@ package io.kvorum.apiserver.admission;
  * @param allowsLoopbackEndpoints whether endpoints and proxied pods may have loopback addresses: only for a control plane that
  *     itself listens on the loopback interface
  */
-public record AdmissionSettings(LostNodes lostNodes, PodSecuritySettings podSecurity, boolean allowsLoopbackEndpoints) {
+public record AdmissionSettings(
+        NodeTolerationDefaults lostNodes, PodSecuritySettings podSecurity, boolean allowsLoopbackEndpoints) {
     /** Upstream's defaults. */
     public static final AdmissionSettings STANDARD =
-            new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.NONE, false);
+            new AdmissionSettings(NodeTolerationDefaults.STANDARD, PodSecuritySettings.NONE, false);
 }

@@ -7,14 +7,14 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Sets the user fields of a CertificateSigningRequest to the authenticated caller. Thread-safe. */
-final class CertificateRequester implements Plugin {
+final class CertificateRequester implements AdmissionPlugin {
     @Override
     public void change(AdmissionRequest request) {
-        if (!Subject.isNew(request, CertificateRights.REQUESTS)) {
+        if (!AdmissionRequests.isNew(request, CertificateSignerAuthorization.REQUESTS)) {
             return;
         }
         Caller caller = request.caller();
-        ObjectNode spec = Tree.ensureObject(Subject.object(request), "spec");
+        ObjectNode spec = Tree.ensureObject(AdmissionRequests.object(request), "spec");
         spec.put("username", caller.user());
         spec.put("uid", caller.uid());
         ArrayNode groups = spec.putArray("groups");

@@ -9,7 +9,7 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Sets the default StorageClass on claims, and the default IngressClass on Ingresses, that name none. Thread-safe. */
-final class DefaultClass implements Plugin {
+final class DefaultClass implements AdmissionPlugin {
     private static final GroupVersionResource INGRESSES =
             new GroupVersionResource("networking.k8s.io", "v1", "ingresses");
     private static final GroupVersionResource INGRESS_CLASSES =
@@ -62,10 +62,10 @@ final class DefaultClass implements Plugin {
     /** An empty name is a choice too: no class at all. */
     @Override
     public void change(AdmissionRequest request) {
-        if (!Subject.isNew(request, resource)) {
+        if (!AdmissionRequests.isNew(request, resource)) {
             return;
         }
-        ObjectNode object = Subject.object(request);
+        ObjectNode object = AdmissionRequests.object(request);
         boolean isChosen = object.path("spec").hasNonNull(field)
                 || object.path("metadata").path("annotations").has(oldAnnotation);
         if (isChosen) {

@@ -9,10 +9,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Adds the default not-ready and unreachable tolerations, normally five minutes, to pods that have none. Thread-safe. */
-final class DefaultTolerationSeconds implements Plugin {
+final class DefaultTolerationSeconds implements AdmissionPlugin {
     private final SortedMap<String, Integer> secondsByTaint;
 
-    DefaultTolerationSeconds(LostNodes lostNodes) {
+    DefaultTolerationSeconds(NodeTolerationDefaults lostNodes) {
         this.secondsByTaint = new TreeMap<>(Map.of(
                 "node.kubernetes.io/not-ready", lostNodes.notReadySeconds(),
                 "node.kubernetes.io/unreachable", lostNodes.unreachableSeconds()));
@@ -21,10 +21,10 @@ final class DefaultTolerationSeconds implements Plugin {
     @Override
     public void change(AdmissionRequest request) {
         boolean isWrite = request.operation() == Operation.CREATE || request.operation() == Operation.UPDATE;
-        if (!isWrite || !Subject.is(request, KnownResources.PODS)) {
+        if (!isWrite || !AdmissionRequests.is(request, KnownResources.PODS)) {
             return;
         }
-        ObjectNode spec = Subject.object(request).withObjectProperty("spec");
+        ObjectNode spec = AdmissionRequests.object(request).withObjectProperty("spec");
         secondsByTaint.forEach((taint, seconds) -> {
             if (!isTolerated(spec.path("tolerations"), taint)) {
                 spec.withArrayProperty("tolerations")

@@ -1,8 +1,8 @@
 package io.kvorum.apiserver.admission;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Allows administrative access to devices only in namespaces that are labelled for it. Thread-safe. */
-final class DeviceAdminAccess implements Plugin {
+final class DeviceAdminAccess implements AdmissionPlugin {
     private static final String LABEL = "resource.kubernetes.io/admin-access";
 
     private final ClusterObjects objects;
@@ -22,38 +22,40 @@ final class DeviceAdminAccess implements Plugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        boolean isClaim = Subject.isPartOf(request, KnownResources.RESOURCE_CLAIMS);
+        boolean isClaim = AdmissionRequests.isPartOf(request, KnownResources.RESOURCE_CLAIMS);
         if (request.object() == null
-                || !(isClaim || Subject.isPartOf(request, KnownResources.RESOURCE_CLAIM_TEMPLATES))) {
+                || !(isClaim || AdmissionRequests.isPartOf(request, KnownResources.RESOURCE_CLAIM_TEMPLATES))) {
             return;
         }
-        List<Place> added = adminAccess(request.object(), isClaim);
+        List<ValidationPath> added = adminAccess(request.object(), isClaim);
         if (request.old() != null) {
             added.removeAll(adminAccess(request.old(), isClaim));
         }
         if (added.isEmpty() || isLabelled(request.namespace())) {
             return;
         }
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         problems.forbidden(
                 added.getFirst(),
                 "admin access to devices requires the `" + LABEL + ": true` label on the containing namespace");
-        Subject.requireValid(request, problems);
+        AdmissionRequests.requireValid(request, problems);
     }
 
-    private static List<Place> adminAccess(ObjectNode object, boolean isClaim) {
-        List<Place> found = new ArrayList<>();
+    private static List<ValidationPath> adminAccess(ObjectNode object, boolean isClaim) {
+        List<ValidationPath> found = new ArrayList<>();
         JsonNode spec = isClaim ? object.path("spec") : object.path("spec").path("spec");
         List<ObjectNode> requests = Tree.objects(spec, "devices", "requests");
         for (int i = 0; i < requests.size(); i++) {
             if (Tree.flag(requests.get(i), "exactly", "adminAccess")) {
-                found.add(Place.of("spec", "devices", "requests").index(i).field("adminAccess"));
+                found.add(ValidationPath.of("spec", "devices", "requests")
+                        .index(i)
+                        .field("adminAccess"));
             }
         }
         List<ObjectNode> results = Tree.objects(object, "status", "allocation", "devices", "results");
         for (int i = 0; i < results.size(); i++) {
             if (Tree.flag(results.get(i), "adminAccess")) {
-                found.add(Place.of("status", "allocation", "devices", "results")
+                found.add(ValidationPath.of("status", "allocation", "devices", "results")
                         .index(i)
                         .field("adminAccess"));
             }

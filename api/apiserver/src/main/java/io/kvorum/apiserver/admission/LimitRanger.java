@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Applies a namespace's LimitRanges to created or resized pods and to claims: sets defaults, then checks minimum, maximum and ratio.
  * Thread-safe.
  */
-final class LimitRanger implements Plugin {
+final class LimitRanger implements AdmissionPlugin {
     private static final String ANNOTATION = "kubernetes.io/limit-ranger";
     private static final int MAX_APPLIED_ENTRIES = 50_000;
 
@@ -32,10 +32,10 @@ final class LimitRanger implements Plugin {
     /** Records the applied defaults in an annotation. */
     @Override
     public void change(AdmissionRequest request) {
-        if (!Subject.isNew(request, KnownResources.PODS)) {
+        if (!AdmissionRequests.isNew(request, KnownResources.PODS)) {
             return;
         }
-        ObjectNode pod = Subject.object(request);
+        ObjectNode pod = AdmissionRequests.object(request);
         List<LimitBounds> limits = limits(request, "Container");
         requireBounded(request, pod.path("spec"), limits);
         List<String> filled = new ArrayList<>();
@@ -59,7 +59,7 @@ final class LimitRanger implements Plugin {
                 .mapToLong(each -> 1 + each.size())
                 .sum();
         if (containers * entries > MAX_APPLIED_ENTRIES) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     "the namespace's LimitRanges have too many entries (%d) for a pod with %d containers"
                             .formatted(entries, containers));
@@ -95,8 +95,8 @@ final class LimitRanger implements Plugin {
     @Override
     public void check(AdmissionRequest request) {
         SequencedSet<String> complaints = new LinkedHashSet<>();
-        if (Subject.isNew(request, KnownResources.PODS) || isResize(request)) {
-            JsonNode spec = Subject.object(request).path("spec");
+        if (AdmissionRequests.isNew(request, KnownResources.PODS) || isResize(request)) {
+            JsonNode spec = AdmissionRequests.object(request).path("spec");
             for (LimitBounds limit : limits(request, "Container")) {
                 containers(spec)
                         .forEach(each -> complaints.addAll(
@@ -106,29 +106,29 @@ final class LimitRanger implements Plugin {
                     .forEach(limit -> complaints.addAll(
                             limit.complaints(PodResources.requests(spec), PodResources.limits(spec))));
         } else if (isNewWishOfClaim(request)) {
-            JsonNode spec = Subject.object(request).path("spec");
+            JsonNode spec = AdmissionRequests.object(request).path("spec");
             limits(request, "PersistentVolumeClaim")
                     .forEach(limit -> complaints.addAll(limit.complaints(PodResources.of(spec, "requests"), null)));
         }
         if (!complaints.isEmpty()) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     complaints.size() == 1 ? complaints.getFirst() : "[" + String.join(", ", complaints) + "]");
         }
     }
 
     private static boolean isResize(AdmissionRequest request) {
-        return Subject.isPartOf(request, KnownResources.PODS)
+        return AdmissionRequests.isPartOf(request, KnownResources.PODS)
                 && request.subresource().equals("resize");
     }
 
     /** A claim with unchanged requests must stay updatable under limits that were added later. */
     private static boolean isNewWishOfClaim(AdmissionRequest request) {
-        return Subject.isNew(request, KnownResources.VOLUME_CLAIMS)
+        return AdmissionRequests.isNew(request, KnownResources.VOLUME_CLAIMS)
                 || (request.operation() == Operation.UPDATE
-                        && Subject.is(request, KnownResources.VOLUME_CLAIMS)
-                        && !Tree.at(Subject.object(request), "spec", "resources")
-                                .equals(Tree.at(Subject.old(request), "spec", "resources")));
+                        && AdmissionRequests.is(request, KnownResources.VOLUME_CLAIMS)
+                        && !Tree.at(AdmissionRequests.object(request), "spec", "resources")
+                                .equals(Tree.at(AdmissionRequests.old(request), "spec", "resources")));
     }
 
     private List<LimitBounds> limits(AdmissionRequest request, String type) {

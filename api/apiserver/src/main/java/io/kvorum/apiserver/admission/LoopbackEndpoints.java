@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.core.Endpoints;
@@ -12,19 +12,21 @@ import io.kvorum.kinds.discovery.EndpointSlice;
  *
  * @param isAllowed true for a control plane that runs on the loopback interface, as in a test, where no other address exists
  */
-record LoopbackEndpoints(boolean isAllowed) implements Plugin {
+record LoopbackEndpoints(boolean isAllowed) implements AdmissionPlugin {
     @Override
     public void check(AdmissionRequest request) {
-        boolean hasEndpoints =
-                Subject.is(request, KnownResources.ENDPOINTS) || Subject.is(request, KnownResources.ENDPOINT_SLICES);
+        boolean hasEndpoints = AdmissionRequests.is(request, KnownResources.ENDPOINTS)
+                || AdmissionRequests.is(request, KnownResources.ENDPOINT_SLICES);
         if (!isAllowed && hasEndpoints && request.object() != null) {
-            Problems problems = new Problems();
+            ValidationErrors problems = new ValidationErrors();
             AddressNotation.checkLoopback(
-                    Subject.is(request, KnownResources.ENDPOINTS) ? Endpoints.ADDRESSES : EndpointSlice.ADDRESSES,
+                    AdmissionRequests.is(request, KnownResources.ENDPOINTS)
+                            ? Endpoints.ADDRESSES
+                            : EndpointSlice.ADDRESSES,
                     request.object(),
                     request.old(),
                     problems);
-            Subject.requireValid(request, problems);
+            AdmissionRequests.requireValid(request, problems);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Rejects new objects in a missing or terminating namespace, and the deletion of system namespaces. Thread-safe. */
-final class NamespaceLifecycle implements Plugin {
+final class NamespaceLifecycle implements AdmissionPlugin {
     private static final List<String> IMMORTAL = List.of("default", "kube-system", "kube-public");
 
     private final ClusterObjects objects;
@@ -23,10 +23,10 @@ final class NamespaceLifecycle implements Plugin {
 
     @Override
     public void change(AdmissionRequest request) {
-        if (Subject.isPartOf(request, KnownResources.NAMESPACES)) {
+        if (AdmissionRequests.isPartOf(request, KnownResources.NAMESPACES)) {
             boolean isRefused = request.operation() == Operation.DELETE && IMMORTAL.contains(request.name());
             if (isRefused) {
-                throw Subject.forbidden(request, "this namespace may not be deleted");
+                throw AdmissionRequests.forbidden(request, "this namespace may not be deleted");
             }
             return;
         }
@@ -49,7 +49,7 @@ final class NamespaceLifecycle implements Plugin {
 
     /** Controllers stop trying when they see this cause. */
     private static ApiException terminating(AdmissionRequest request) {
-        ApiStatus plain = Subject.forbidden(
+        ApiStatus plain = AdmissionRequests.forbidden(
                         request,
                         "unable to create new content in namespace %s because it is being terminated"
                                 .formatted(request.namespace()))

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Limits a node to modifying its own Node and pods, and prevents it from attracting other pods with labels or taints. Thread-safe. */
-final class NodeRestriction implements Plugin {
+final class NodeRestriction implements AdmissionPlugin {
     private static final String USER_PREFIX = "system:node:";
     private static final String MIRROR = "kubernetes.io/config.mirror";
     private static final List<String> SIZE =
@@ -41,16 +41,16 @@ final class NodeRestriction implements Plugin {
             return;
         }
         String node = caller.user().substring(USER_PREFIX.length());
-        if (Subject.isPartOf(request, KnownResources.PODS)) {
+        if (AdmissionRequests.isPartOf(request, KnownResources.PODS)) {
             checkPod(request, node);
-        } else if (Subject.isPartOf(request, KnownResources.NODES)) {
+        } else if (AdmissionRequests.isPartOf(request, KnownResources.NODES)) {
             checkNode(request, node);
-        } else if (Subject.isPartOf(request, KnownResources.SERVICE_ACCOUNTS)
+        } else if (AdmissionRequests.isPartOf(request, KnownResources.SERVICE_ACCOUNTS)
                 && request.subresource().equals("token")) {
             tokens.require(request, node);
-        } else if (Subject.isPartOf(request, KnownResources.VOLUME_CLAIMS)) {
+        } else if (AdmissionRequests.isPartOf(request, KnownResources.VOLUME_CLAIMS)) {
             checkClaim(request, node);
-        } else if (Subject.isPartOf(request, LEASES) || Subject.isPartOf(request, CSI_NODES)) {
+        } else if (AdmissionRequests.isPartOf(request, LEASES) || AdmissionRequests.isPartOf(request, CSI_NODES)) {
             requireName(request, node);
         }
     }
@@ -64,28 +64,28 @@ final class NodeRestriction implements Plugin {
             case "" -> {
                 switch (request.operation()) {
                     case CREATE -> checkNewPod(request, node);
-                    case DELETE -> requireOnNode(request, Subject.old(request), node, "delete");
+                    case DELETE -> requireOnNode(request, AdmissionRequests.old(request), node, "delete");
                     case UPDATE, CONNECT ->
-                        throw Subject.forbidden(
+                        throw AdmissionRequests.forbidden(
                                 request,
                                 "unexpected operation \"%s\", node \"%s\" can only create and delete mirror pods"
                                         .formatted(request.operation(), node));
                 }
             }
             case "status" -> {
-                requireOnNode(request, Subject.old(request), node, "update pod status for");
-                if (!labels(Subject.object(request)).equals(labels(Subject.old(request)))) {
-                    throw Subject.forbidden(
+                requireOnNode(request, AdmissionRequests.old(request), node, "update pod status for");
+                if (!labels(AdmissionRequests.object(request)).equals(labels(AdmissionRequests.old(request)))) {
+                    throw AdmissionRequests.forbidden(
                             request, "node \"%s\" cannot update labels through pod status".formatted(node));
                 }
-                if (!claims(Subject.object(request)).equals(claims(Subject.old(request)))) {
-                    throw Subject.forbidden(
+                if (!claims(AdmissionRequests.object(request)).equals(claims(AdmissionRequests.old(request)))) {
+                    throw AdmissionRequests.forbidden(
                             request, "node \"%s\" cannot update resource claim statuses".formatted(node));
                 }
             }
             case "eviction" -> checkEviction(request, node);
             default ->
-                throw Subject.forbidden(
+                throw AdmissionRequests.forbidden(
                         request,
                         "unexpected pod subresource \"%s\", only 'status' and 'eviction' are allowed"
                                 .formatted(request.subresource()));
@@ -98,9 +98,9 @@ final class NodeRestriction implements Plugin {
     }
 
     private static void checkNewPod(AdmissionRequest request, String node) {
-        ObjectNode pod = Subject.object(request);
+        ObjectNode pod = AdmissionRequests.object(request);
         if (!pod.path("metadata").path("annotations").has(MIRROR)) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     "pod does not have \"%s\" annotation, node \"%s\" can only create mirror pods"
                             .formatted(MIRROR, node));
@@ -108,7 +108,8 @@ final class NodeRestriction implements Plugin {
         requireOnNode(request, pod, node, "create");
         requireOwnedByNode(request, pod, node);
         referencedKind(pod).ifPresent(kind -> {
-            throw Subject.forbidden(request, "node \"%s\" can not create pods that reference %s".formatted(node, kind));
+            throw AdmissionRequests.forbidden(
+                    request, "node \"%s\" can not create pods that reference %s".formatted(node, kind));
         });
     }
 
@@ -120,7 +121,7 @@ final class NodeRestriction implements Plugin {
                 && Tree.text(owners.getFirst(), "name").equals(node)
                 && !Tree.flag(owners.getFirst(), "blockOwnerDeletion");
         if (!isOwnedByNode) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request, "node \"%s\" can only create pods with an owner reference set to itself".formatted(node));
         }
     }
@@ -148,7 +149,7 @@ final class NodeRestriction implements Plugin {
     private static void requireOnNode(AdmissionRequest request, JsonNode pod, String node, String doing) {
         String where = pod.path("spec").path("nodeName").asString("");
         if (!where.equals(node)) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request, "node \"%s\" can only %s pods with spec.nodeName set to itself".formatted(node, doing));
         }
     }
@@ -158,28 +159,29 @@ final class NodeRestriction implements Plugin {
         if (request.operation() == Operation.DELETE || request.operation() == Operation.CONNECT) {
             return;
         }
-        ObjectNode object = Subject.object(request);
+        ObjectNode object = AdmissionRequests.object(request);
         JsonNode old = request.old() == null ? object.objectNode() : request.old();
         checkLabels(request, labels(object), labels(old), node);
         boolean changesTaints = request.operation() == Operation.UPDATE
                 && !object.path("spec").path("taints").equals(old.path("spec").path("taints"));
         if (changesTaints) {
-            throw Subject.forbidden(request, "node \"%s\" is not allowed to modify taints".formatted(node));
+            throw AdmissionRequests.forbidden(request, "node \"%s\" is not allowed to modify taints".formatted(node));
         }
         // The garbage collector would delete the Node, which the node itself may not.
         if (!Tree.list(object, "metadata", "ownerReferences").equals(Tree.list(old, "metadata", "ownerReferences"))) {
-            throw Subject.forbidden(request, "node \"%s\" is not allowed to modify ownerReferences".formatted(node));
+            throw AdmissionRequests.forbidden(
+                    request, "node \"%s\" is not allowed to modify ownerReferences".formatted(node));
         }
     }
 
     /** A node may update only the capacity and resize status of its pods' claims. */
     private static void checkClaim(AdmissionRequest request, String node) {
         if (request.operation() != Operation.UPDATE || !request.subresource().equals("status")) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request, "node \"%s\" can only update the status of a persistentvolumeclaim".formatted(node));
         }
-        if (!withoutSize(Subject.object(request)).equals(withoutSize(Subject.old(request)))) {
-            throw Subject.forbidden(
+        if (!withoutSize(AdmissionRequests.object(request)).equals(withoutSize(AdmissionRequests.old(request)))) {
+            throw AdmissionRequests.forbidden(
                     request,
                     "node \"%s\" is not allowed to update fields other than status.quantity and status.conditions"
                             .formatted(node));
@@ -195,10 +197,10 @@ final class NodeRestriction implements Plugin {
 
     private static void requireName(AdmissionRequest request, String node) {
         boolean isNamed = request.operation() == Operation.CREATE
-                ? Fields.name(Subject.object(request)).equals(node)
+                ? Fields.name(AdmissionRequests.object(request)).equals(node)
                 : request.name().equals(node);
         if (!isNamed) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     "node \"%s\" is not allowed to modify %s \"%s\""
                             .formatted(node, request.type().singular(), request.name()));
@@ -222,7 +224,7 @@ final class NodeRestriction implements Plugin {
             String rejected = request.operation() == Operation.CREATE
                     ? "node \"%s\" is not allowed to set the following labels: ".formatted(node)
                     : "is not allowed to modify labels: ";
-            throw Subject.forbidden(request, rejected + String.join(", ", changed));
+            throw AdmissionRequests.forbidden(request, rejected + String.join(", ", changed));
         }
     }
 

@@ -26,19 +26,19 @@ final class NodeTokenRule {
 
     /** @throws io.kvorum.apimachinery.status.ApiException 403 */
     void require(AdmissionRequest request, String node) {
-        JsonNode spec = Subject.object(request).path("spec");
+        JsonNode spec = AdmissionRequests.object(request).path("spec");
         if (!Tree.text(spec, "boundObjectRef", "kind").equals("Pod")) {
-            throw Subject.forbidden(request, "node requested token not bound to a pod");
+            throw AdmissionRequests.forbidden(request, "node requested token not bound to a pod");
         }
         ObjectNode pod = objects.find(
                         KnownResources.PODS, request.namespace(), Tree.text(spec, "boundObjectRef", "name"))
                 .filter(found -> Tree.text(found, "spec", "nodeName").equals(node))
-                .orElseThrow(() -> Subject.forbidden(
+                .orElseThrow(() -> AdmissionRequests.forbidden(
                         request, "node requested token bound to a pod scheduled on a different node"));
         List<String> audiences = Tree.texts(spec, "audiences");
         for (String audience : audiences.isEmpty() ? List.of("") : audiences) {
             if (audiences(pod).noneMatch(audience::equals) && !isGranted(request, audience)) {
-                throw Subject.forbidden(
+                throw AdmissionRequests.forbidden(
                         request,
                         "audience \"%s\" not found in pod spec volume, %s is not authorized to request tokens for this audience"
                                 .formatted(audience, request.caller().user()));

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Pod Security admission: enforces the level in a namespace's labels, and adds warnings and audit annotations for pods and pod templates
  * that violate the warn and audit levels. Without labels, the configured defaults apply. Thread-safe.
  */
-final class PodSecurity implements Plugin {
+final class PodSecurity implements AdmissionPlugin {
     private static final String NOTES = PodSecurityLevel.LABELS;
     /** The subresources that can change what a pod runs; upstream ignores the others. */
     private static final Set<String> JUDGED = Set.of("", "ephemeralcontainers", "resize");
@@ -35,22 +35,22 @@ final class PodSecurity implements Plugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        if (Subject.is(request, KnownResources.NAMESPACES)) {
+        if (AdmissionRequests.is(request, KnownResources.NAMESPACES)) {
             checkLabels(request);
             return;
         }
         if (request.object() != null) {
             violation(request, "audit").ifPresent(text -> request.context().note(NOTES + "audit-violations", text));
         }
-        String exemption = isJudged(request) ? exemption(request, Subject.object(request)) : "";
+        String exemption = isJudged(request) ? exemption(request, AdmissionRequests.object(request)) : "";
         if (!exemption.isEmpty()) {
             request.context().note(NOTES + "exempt", exemption);
         } else if (isJudged(request)) {
             PodSecurityLevel level = level(request, "enforce");
-            List<String> problems = level.problems(Subject.object(request));
+            List<String> problems = level.problems(AdmissionRequests.object(request));
             request.context().note(NOTES + "enforce-policy", level.toString());
             if (!problems.isEmpty()) {
-                throw Subject.forbidden(
+                throw AdmissionRequests.forbidden(
                         request, "violates PodSecurity \"%s\": %s".formatted(level, String.join(", ", problems)));
             }
         }
@@ -65,19 +65,19 @@ final class PodSecurity implements Plugin {
         if (request.operation() != Operation.CREATE && request.operation() != Operation.UPDATE) {
             return;
         }
-        List<Cause> causes = new ArrayList<>(PodSecurityLevel.invalidLabels(Subject.object(request)));
+        List<Cause> causes = new ArrayList<>(PodSecurityLevel.invalidLabels(AdmissionRequests.object(request)));
         if (request.old() != null) {
             causes.removeAll(PodSecurityLevel.invalidLabels(request.old()));
         }
         if (!causes.isEmpty()) {
-            throw ApiException.invalid("Namespace", "", Fields.name(Subject.object(request)), causes);
+            throw ApiException.invalid("Namespace", "", Fields.name(AdmissionRequests.object(request)), causes);
         }
     }
 
     /** Returns the violations of a new pod or template against the namespace's level for this mode. */
     private Optional<String> violation(AdmissionRequest request, String mode) {
         ObjectNode pod = isJudged(request)
-                ? Subject.object(request)
+                ? AdmissionRequests.object(request)
                 : PodTemplate.of(request).orElse(null);
         if (pod == null || !exemption(request, pod).isEmpty()) {
             return Optional.empty();
@@ -90,12 +90,12 @@ final class PodSecurity implements Plugin {
     }
 
     private static boolean isJudged(AdmissionRequest request) {
-        if (!Subject.isPartOf(request, KnownResources.PODS) || !JUDGED.contains(request.subresource())) {
+        if (!AdmissionRequests.isPartOf(request, KnownResources.PODS) || !JUDGED.contains(request.subresource())) {
             return false;
         }
         return switch (request.operation()) {
             case CREATE -> request.subresource().isEmpty();
-            case UPDATE -> !images(Subject.object(request)).equals(images(Subject.old(request)));
+            case UPDATE -> !images(AdmissionRequests.object(request)).equals(images(AdmissionRequests.old(request)));
             case DELETE, CONNECT -> false;
         };
     }
@@ -110,13 +110,13 @@ final class PodSecurity implements Plugin {
 
     private PodSecurityLevel level(AdmissionRequest request, String mode) {
         ObjectNode namespace = objects.find(KnownResources.NAMESPACES, "", request.namespace())
-                .orElseGet(() -> Subject.object(request).objectNode());
+                .orElseGet(() -> AdmissionRequests.object(request).objectNode());
         return PodSecurityLevel.of(namespace, mode, settings);
     }
 
     @Override
     public List<String> warnings(AdmissionRequest request) {
-        if (Subject.is(request, KnownResources.NAMESPACES)) {
+        if (AdmissionRequests.is(request, KnownResources.NAMESPACES)) {
             return request.operation() == Operation.UPDATE ? ofPodsThatAreThere(request) : List.of();
         }
         return violation(request, "warn").stream().toList();
@@ -124,8 +124,8 @@ final class PodSecurity implements Plugin {
 
     /** Existing pods keep running, but could not be recreated. */
     private List<String> ofPodsThatAreThere(AdmissionRequest request) {
-        PodSecurityLevel level = PodSecurityLevel.of(Subject.object(request), "enforce", settings);
-        PodSecurityLevel before = PodSecurityLevel.of(Subject.old(request), "enforce", settings);
+        PodSecurityLevel level = PodSecurityLevel.of(AdmissionRequests.object(request), "enforce", settings);
+        PodSecurityLevel before = PodSecurityLevel.of(AdmissionRequests.old(request), "enforce", settings);
         boolean mayBeStricter = level.isStricterThan(before) || level.minor() != before.minor();
         if (!mayBeStricter || settings.namespaces().contains(request.name())) {
             return List.of();

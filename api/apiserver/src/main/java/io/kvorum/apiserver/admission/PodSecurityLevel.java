@@ -99,7 +99,7 @@ record PodSecurityLevel(String name, int minor) {
         PodViolations found = new PodViolations(pod);
         boolean isRestricted = name.equals("restricted");
         if (!name.equals("privileged")) {
-            PodSecurityStandard.baseline(found, minor, isRestricted);
+            BaselineStandard.baseline(found, minor, isRestricted);
         }
         if (isRestricted) {
             RestrictedStandard.check(found, minor);

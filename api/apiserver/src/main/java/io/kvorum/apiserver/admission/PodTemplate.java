@@ -25,6 +25,6 @@ final class PodTemplate {
     static Optional<ObjectNode> of(AdmissionRequest request) {
         return Optional.ofNullable(PATHS.get(request.type().id().qualified()))
                 .filter(_ -> request.subresource().isEmpty())
-                .flatMap(path -> Tree.objectAt(Subject.object(request), path.split("\\.")));
+                .flatMap(path -> Tree.objectAt(AdmissionRequests.object(request), path.split("\\.")));
     }
 }

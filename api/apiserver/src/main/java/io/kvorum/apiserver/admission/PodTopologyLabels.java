@@ -8,7 +8,7 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Labels a pod with the zone and region of its node, so that its containers can read them. Thread-safe. */
-final class PodTopologyLabels implements Plugin {
+final class PodTopologyLabels implements AdmissionPlugin {
     private static final List<String> LABELS = List.of("topology.kubernetes.io/zone", "topology.kubernetes.io/region");
 
     private final ClusterObjects objects;
@@ -23,12 +23,12 @@ final class PodTopologyLabels implements Plugin {
             return;
         }
         boolean isBinding = request.type().id().resource().equals("bindings")
-                || (Subject.isPartOf(request, KnownResources.PODS)
+                || (AdmissionRequests.isPartOf(request, KnownResources.PODS)
                         && request.subresource().equals("binding"));
         if (isBinding) {
-            label(Subject.object(request), Tree.text(Subject.object(request), "target", "name"));
-        } else if (Subject.is(request, KnownResources.PODS)) {
-            label(Subject.object(request), Tree.text(Subject.object(request), "spec", "nodeName"));
+            label(AdmissionRequests.object(request), Tree.text(AdmissionRequests.object(request), "target", "name"));
+        } else if (AdmissionRequests.is(request, KnownResources.PODS)) {
+            label(AdmissionRequests.object(request), Tree.text(AdmissionRequests.object(request), "spec", "nodeName"));
         }
     }
 

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Resolves a pod's PriorityClass name to its priority value. Thread-safe. */
-final class Priority implements Plugin {
+final class Priority implements AdmissionPlugin {
 
     private static final String PREEMPT = "PreemptLowerPriority";
 
@@ -23,39 +23,39 @@ final class Priority implements Plugin {
 
     @Override
     public void change(AdmissionRequest request) {
-        if (Subject.isNew(request, KnownResources.PODS)) {
-            resolve(request, Subject.object(request).withObjectProperty("spec"));
-        } else if (request.operation() == Operation.UPDATE && Subject.is(request, KnownResources.PODS)) {
+        if (AdmissionRequests.isNew(request, KnownResources.PODS)) {
+            resolve(request, AdmissionRequests.object(request).withObjectProperty("spec"));
+        } else if (request.operation() == Operation.UPDATE && AdmissionRequests.is(request, KnownResources.PODS)) {
             keep(
-                    Subject.object(request).withObjectProperty("spec"),
-                    Subject.old(request).path("spec"));
+                    AdmissionRequests.object(request).withObjectProperty("spec"),
+                    AdmissionRequests.old(request).path("spec"));
         }
     }
 
     @Override
     public void check(AdmissionRequest request) {
         boolean isWrite = request.operation() == Operation.CREATE || request.operation() == Operation.UPDATE;
-        if (isWrite && Subject.is(request, KnownResources.PRIORITY_CLASSES)) {
+        if (isWrite && AdmissionRequests.is(request, KnownResources.PRIORITY_CLASSES)) {
             checkOnlyDefault(request);
         }
-        boolean isDeletion =
-                request.operation() == Operation.DELETE && Subject.is(request, KnownResources.PRIORITY_CLASSES);
+        boolean isDeletion = request.operation() == Operation.DELETE
+                && AdmissionRequests.is(request, KnownResources.PRIORITY_CLASSES);
         if (isDeletion && PriorityClass.SYSTEM_VALUES.containsKey(request.objectName())) {
-            throw Subject.forbidden(request, "this is a system priority class and cannot be deleted");
+            throw AdmissionRequests.forbidden(request, "this is a system priority class and cannot be deleted");
         }
     }
 
     private void checkOnlyDefault(AdmissionRequest request) {
-        if (!Subject.object(request).path("globalDefault").asBoolean(false)) {
+        if (!AdmissionRequests.object(request).path("globalDefault").asBoolean(false)) {
             return;
         }
         objects.list(KnownResources.PRIORITY_CLASSES, "").stream()
                 .filter(each -> each.path("globalDefault").asBoolean(false))
                 .map(Fields::name)
-                .filter(name -> !name.equals(Fields.name(Subject.object(request))))
+                .filter(name -> !name.equals(Fields.name(AdmissionRequests.object(request))))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw Subject.forbidden(
+                    throw AdmissionRequests.forbidden(
                             request,
                             "PriorityClass %s is already marked as default. Only one default can exist"
                                     .formatted(name));
@@ -67,12 +67,12 @@ final class Priority implements Plugin {
         Optional<ObjectNode> chosen =
                 name.isEmpty() ? byDefault() : objects.find(KnownResources.PRIORITY_CLASSES, "", name);
         if (!name.isEmpty() && chosen.isEmpty()) {
-            throw Subject.forbidden(request, "no PriorityClass with name " + name + " was found");
+            throw AdmissionRequests.forbidden(request, "no PriorityClass with name " + name + " was found");
         }
         int value = chosen.map(each -> each.path("value").asInt(0)).orElse(0);
         JsonNode given = spec.path("priority");
         if (given.isNumber() && given.asInt(value) != value) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     "the integer value of priority (%d) must not be provided in pod spec; priority admission controller computed %d from the given PriorityClass name"
                             .formatted(given.asInt(0), value));
@@ -83,7 +83,7 @@ final class Priority implements Plugin {
                 .orElse(PREEMPT);
         String wanted = spec.path("preemptionPolicy").stringValue(policy);
         if (!wanted.equals(policy)) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     "the string value of PreemptionPolicy (%s) must not be provided in pod spec; priority admission controller computed %s from the given PriorityClass name"
                             .formatted(wanted, policy));

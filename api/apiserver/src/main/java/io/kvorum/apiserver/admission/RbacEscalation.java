@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Prevents users from granting permissions that they lack, unless they have the {@code escalate} or {@code bind} verb. Upstream checks
  * this in the storage layer, not in admission. Thread-safe.
  */
-final class RbacEscalation implements Plugin {
+final class RbacEscalation implements AdmissionPlugin {
     private final Authorizer authorizer;
 
     RbacEscalation(Authorizer authorizer) {
@@ -32,10 +32,11 @@ final class RbacEscalation implements Plugin {
                 || changesOnlyGarbageCollection(request)) {
             return;
         }
-        if (Subject.is(request, KnownResources.ROLES) || Subject.is(request, KnownResources.CLUSTER_ROLES)) {
+        if (AdmissionRequests.is(request, KnownResources.ROLES)
+                || AdmissionRequests.is(request, KnownResources.CLUSTER_ROLES)) {
             checkRole(request);
-        } else if (Subject.is(request, KnownResources.ROLE_BINDINGS)
-                || Subject.is(request, KnownResources.CLUSTER_ROLE_BINDINGS)) {
+        } else if (AdmissionRequests.is(request, KnownResources.ROLE_BINDINGS)
+                || AdmissionRequests.is(request, KnownResources.CLUSTER_ROLE_BINDINGS)) {
             checkBinding(request);
         }
     }
@@ -43,7 +44,8 @@ final class RbacEscalation implements Plugin {
     /** The garbage collector must be able to remove owner references and finalizers. */
     private static boolean changesOnlyGarbageCollection(AdmissionRequest request) {
         return request.old() != null
-                && withoutGarbageCollection(request.old()).equals(withoutGarbageCollection(Subject.object(request)));
+                && withoutGarbageCollection(request.old())
+                        .equals(withoutGarbageCollection(AdmissionRequests.object(request)));
     }
 
     private static ObjectNode withoutGarbageCollection(ObjectNode object) {
@@ -60,7 +62,7 @@ final class RbacEscalation implements Plugin {
     }
 
     private void checkRole(AdmissionRequest request) {
-        ObjectNode role = Subject.object(request);
+        ObjectNode role = AdmissionRequests.object(request);
         JsonNode rules = role.path("rules");
         if (may(request, "escalate", request.type().id().resource(), request.name())) {
             return;
@@ -72,7 +74,7 @@ final class RbacEscalation implements Plugin {
     }
 
     private void checkBinding(AdmissionRequest request) {
-        ObjectNode binding = Subject.object(request);
+        ObjectNode binding = AdmissionRequests.object(request);
         JsonNode reference = binding.path("roleRef");
         boolean isClusterRole = reference.path("kind").asString("").equals("ClusterRole");
         String role = reference.path("name").asString("");
@@ -82,7 +84,7 @@ final class RbacEscalation implements Plugin {
         List<PolicyRule> rules = authorizer
                 .rulesOf(request.namespace(), isClusterRole, role)
                 .orElseThrow(() -> role.isEmpty()
-                        ? Subject.forbidden(request, "roleRef.name is required")
+                        ? AdmissionRequests.forbidden(request, "roleRef.name is required")
                         : ApiException.notFound(request.type().id(), role));
         requireHeld(request, rules);
     }
@@ -99,7 +101,7 @@ final class RbacEscalation implements Plugin {
         Caller caller = request.caller();
         List<PolicyRule> own = authorizer.rulesFor(caller, request.namespace());
         if (!Escalation.isCheckable(own, wanted)) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request,
                     ("the role is too large to check for privilege escalation (at most %d combinations of verb, API group,"
                                     + " resource and name); split it, or use an account with the escalate and bind verbs")
@@ -107,7 +109,7 @@ final class RbacEscalation implements Plugin {
         }
         List<PolicyRule> missing = Escalation.firstNotCovered(own, wanted);
         if (!missing.isEmpty()) {
-            throw Subject.forbidden(request, Escalation.text(caller, missing));
+            throw AdmissionRequests.forbidden(request, Escalation.text(caller, missing));
         }
     }
 

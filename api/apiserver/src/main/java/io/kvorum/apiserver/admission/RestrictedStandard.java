@@ -85,7 +85,7 @@ final class RestrictedStandard {
                 "must set securityContext.capabilities.drop=[\"ALL\"]");
         found.add(
                 "unrestricted capabilities",
-                join("; ", keeping, PodSecurityStandard.addedCapabilities(found, List.of("NET_BIND_SERVICE"))));
+                join("; ", keeping, BaselineStandard.addedCapabilities(found, List.of("NET_BIND_SERVICE"))));
     }
 
     private void volumes() {
@@ -125,7 +125,7 @@ final class RestrictedStandard {
 
     private void seccomp() {
         String check = "seccompProfile";
-        String unconfined = PodSecurityStandard.unconfinedSeccomp(found);
+        String unconfined = BaselineStandard.unconfinedSeccomp(found);
         if (!unconfined.isEmpty()) {
             found.add(check, unconfined);
         } else {

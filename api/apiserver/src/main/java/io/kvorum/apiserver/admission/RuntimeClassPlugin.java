@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Adds a RuntimeClass's overhead and scheduling constraints to a pod. Thread-safe. */
-final class RuntimeClassPlugin implements Plugin {
+final class RuntimeClassPlugin implements AdmissionPlugin {
     /** Merging compares all pairs, so a longer list only loses its exact duplicates. */
     private static final int MAX_MERGED_TOLERATIONS = 200;
 
@@ -22,21 +22,21 @@ final class RuntimeClassPlugin implements Plugin {
 
     @Override
     public void change(AdmissionRequest request) {
-        if (!Subject.isNew(request, KnownResources.PODS)) {
+        if (!AdmissionRequests.isNew(request, KnownResources.PODS)) {
             return;
         }
-        ObjectNode spec = Subject.object(request).withObjectProperty("spec");
+        ObjectNode spec = AdmissionRequests.object(request).withObjectProperty("spec");
         String name = spec.path("runtimeClassName").asString("");
         if (name.isEmpty()) {
             return;
         }
         ObjectNode runtimeClass = objects.find(KnownResources.RUNTIME_CLASSES, "", name)
-                .orElseThrow(() ->
-                        Subject.forbidden(request, "pod rejected: RuntimeClass \"%s\" not found".formatted(name)));
+                .orElseThrow(() -> AdmissionRequests.forbidden(
+                        request, "pod rejected: RuntimeClass \"%s\" not found".formatted(name)));
         JsonNode overhead = runtimeClass.path("overhead").path("podFixed");
         if (!overhead.isEmpty()) {
             if (!spec.path("overhead").isEmpty() && !spec.path("overhead").equals(overhead)) {
-                throw Subject.forbidden(
+                throw AdmissionRequests.forbidden(
                         request, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
             }
             spec.set("overhead", overhead.deepCopy());
@@ -46,16 +46,17 @@ final class RuntimeClassPlugin implements Plugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        if (!Subject.isNew(request, KnownResources.PODS) || !Tree.has(Subject.object(request), "spec", "overhead")) {
+        if (!AdmissionRequests.isNew(request, KnownResources.PODS)
+                || !Tree.has(AdmissionRequests.object(request), "spec", "overhead")) {
             return;
         }
-        String name = Tree.text(Subject.object(request), "spec", "runtimeClassName");
+        String name = Tree.text(AdmissionRequests.object(request), "spec", "runtimeClassName");
         boolean isDefined = !name.isEmpty()
                 && objects.find(KnownResources.RUNTIME_CLASSES, "", name)
                         .filter(found -> Tree.has(found, "overhead"))
                         .isPresent();
         if (!isDefined) {
-            throw Subject.forbidden(
+            throw AdmissionRequests.forbidden(
                     request, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
         }
     }
@@ -65,7 +66,7 @@ final class RuntimeClassPlugin implements Plugin {
             ObjectNode selector = spec.withObjectProperty("nodeSelector");
             JsonNode own = selector.path(label.getKey());
             if (!own.isMissingNode() && !own.equals(label.getValue())) {
-                throw Subject.forbidden(
+                throw AdmissionRequests.forbidden(
                         request,
                         "conflict: runtimeClass.scheduling.nodeSelector[%s] = %s; pod.spec.nodeSelector[%s] = %s"
                                 .formatted(

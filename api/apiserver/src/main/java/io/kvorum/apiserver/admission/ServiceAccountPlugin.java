@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Gives each pod a service account, that account's pull secrets, and a volume with its token. Thread-safe. */
-final class ServiceAccountPlugin implements Plugin {
+final class ServiceAccountPlugin implements AdmissionPlugin {
     private static final String MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
     private static final String VOLUME_PREFIX = "kube-api-access-";
     private static final String MIRROR = "kubernetes.io/config.mirror";
@@ -37,10 +37,10 @@ final class ServiceAccountPlugin implements Plugin {
 
     @Override
     public void change(AdmissionRequest request) {
-        if (!Subject.isNew(request, KnownResources.PODS) || isMirror(Subject.object(request))) {
+        if (!AdmissionRequests.isNew(request, KnownResources.PODS) || isMirror(AdmissionRequests.object(request))) {
             return;
         }
-        ObjectNode spec = Subject.object(request).withObjectProperty("spec");
+        ObjectNode spec = AdmissionRequests.object(request).withObjectProperty("spec");
         String name = spec.path("serviceAccountName")
                 .asString(spec.path("serviceAccount").asString(""));
         if (name.isEmpty()) {
@@ -59,33 +59,34 @@ final class ServiceAccountPlugin implements Plugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        boolean isNew = Subject.isNew(request, KnownResources.PODS);
-        if (isNew && isMirror(Subject.object(request))) {
+        boolean isNew = AdmissionRequests.isNew(request, KnownResources.PODS);
+        if (isNew && isMirror(AdmissionRequests.object(request))) {
             checkMirror(request);
         } else if (isNew
-                || (Subject.isPartOf(request, KnownResources.PODS)
+                || (AdmissionRequests.isPartOf(request, KnownResources.PODS)
                         && request.subresource().equals("ephemeralcontainers"))) {
-            JsonNode spec = Subject.object(request).path("spec");
+            JsonNode spec = AdmissionRequests.object(request).path("spec");
             objects.find(KnownResources.SERVICE_ACCOUNTS, request.namespace(), Tree.text(spec, "serviceAccountName"))
                     .flatMap(MountableSecrets::of)
                     .flatMap(allowed ->
                             isNew ? allowed.violationOfPod(spec) : allowed.violationOfEphemeralContainers(spec))
                     .ifPresent(why -> {
-                        throw isNew ? Subject.forbidden(request, why) : ApiException.unclassified(why);
+                        throw isNew ? AdmissionRequests.forbidden(request, why) : ApiException.unclassified(why);
                     });
         }
     }
 
     private static void checkMirror(AdmissionRequest request) {
-        ObjectNode pod = Subject.object(request);
+        ObjectNode pod = AdmissionRequests.object(request);
         if (!Tree.text(pod, "spec", "serviceAccountName").isEmpty()) {
-            throw Subject.forbidden(request, "a mirror pod may not reference service accounts");
+            throw AdmissionRequests.forbidden(request, "a mirror pod may not reference service accounts");
         }
         if (!PodReferences.of(pod).secrets().isEmpty()) {
-            throw Subject.forbidden(request, "a mirror pod may not reference secrets");
+            throw AdmissionRequests.forbidden(request, "a mirror pod may not reference secrets");
         }
         if (NodeTokenRule.tokenProjections(pod).findAny().isPresent()) {
-            throw Subject.forbidden(request, "a mirror pod may not use ServiceAccountToken volume projections");
+            throw AdmissionRequests.forbidden(
+                    request, "a mirror pod may not use ServiceAccountToken volume projections");
         }
     }
 
@@ -104,7 +105,7 @@ final class ServiceAccountPlugin implements Plugin {
                 break;
             }
         }
-        throw Subject.forbidden(
+        throw AdmissionRequests.forbidden(
                 request,
                 "error looking up service account %s/%s: serviceaccount \"%s\" not found"
                         .formatted(request.namespace(), name, name));

@@ -5,16 +5,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Adds the not-ready taint to a new node. Thread-safe. */
-final class TaintNodesByCondition implements Plugin {
+final class TaintNodesByCondition implements AdmissionPlugin {
     private static final String NOT_READY = "node.kubernetes.io/not-ready";
     private static final String EFFECT = "NoSchedule";
 
     @Override
     public void change(AdmissionRequest request) {
-        if (!Subject.isNew(request, KnownResources.NODES)) {
+        if (!AdmissionRequests.isNew(request, KnownResources.NODES)) {
             return;
         }
-        ObjectNode spec = Subject.object(request).withObjectProperty("spec");
+        ObjectNode spec = AdmissionRequests.object(request).withObjectProperty("spec");
         for (JsonNode taint : spec.path("taints")) {
             boolean isThere = taint.path("key").asString("").equals(NOT_READY)
                     && taint.path("effect").asString("").equals(EFFECT);

@@ -13,10 +13,10 @@ public final class AggregatedApi implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final RemoteApi remote;
-    private final OtherServer server;
+    private final ExtensionApiServer server;
     private final RemoteDocuments documents;
 
-    AggregatedApi(RemoteApi remote, OtherServer server) {
+    AggregatedApi(RemoteApi remote, ExtensionApiServer server) {
         this.remote = remote;
         this.server = server;
         this.documents = new RemoteDocuments(remote.groupVersion(), server);

@@ -68,7 +68,7 @@ public final class AggregatedApis implements AutoCloseable {
 
     /** Serves an API in this process, unless an APIService delegates it to a Service. */
     public void serveHere(GroupVersion groupVersion, Endpoint endpoint) {
-        own.put(groupVersion, new AggregatedApi(RemoteApi.here(groupVersion), OtherServer.here(endpoint)));
+        own.put(groupVersion, new AggregatedApi(RemoteApi.here(groupVersion), ExtensionApiServer.here(endpoint)));
     }
 
     /** Returns true once the initial APIServices are loaded. */
@@ -199,7 +199,7 @@ public final class AggregatedApis implements AutoCloseable {
         }
     }
 
-    private OtherServer relay(ServiceReference service) {
-        return OtherServer.behind(new ServiceRelay(service, backends, frontProxy));
+    private ExtensionApiServer relay(ServiceReference service) {
+        return ExtensionApiServer.behind(new ServiceRelay(service, backends, frontProxy));
     }
 }

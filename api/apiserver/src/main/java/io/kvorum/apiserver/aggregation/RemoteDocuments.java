@@ -26,7 +26,7 @@ final class RemoteDocuments implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final GroupVersion groupVersion;
-    private final OtherServer server;
+    private final ExtensionApiServer server;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private JsonNode resources = Tree.object();
@@ -34,7 +34,7 @@ final class RemoteDocuments implements AutoCloseable {
     private volatile Optional<String> openApiV3 = Optional.empty();
     private volatile Optional<RemoteSchemas> schemas = Optional.empty();
 
-    RemoteDocuments(GroupVersion groupVersion, OtherServer server) {
+    RemoteDocuments(GroupVersion groupVersion, ExtensionApiServer server) {
         this.groupVersion = groupVersion;
         this.server = server;
         this.version = RemoteVersion.of(groupVersion, resources, false);
@@ -114,7 +114,7 @@ final class RemoteDocuments implements AutoCloseable {
 
     private JsonNode document(String path) throws IOException {
         Headers headers = CallerHeaders.add(new Headers().add("Accept", "application/json"), CallerHeaders.AGGREGATOR);
-        OtherServer.Document answer = server.get(path, headers, AggregatedApi.PATIENCE);
+        ExtensionApiServer.Document answer = server.get(path, headers, AggregatedApi.PATIENCE);
         if (answer.status() != 200) {
             throw new IOException("%s returned status %d".formatted(path, answer.status()));
         }

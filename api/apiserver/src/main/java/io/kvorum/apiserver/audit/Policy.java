@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.audit;
 
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.apiserver.audit.Rule.Recording;
 import io.kvorum.apiserver.audit.Rule.Resources;
 import io.kvorum.apiserver.authn.Caller;
@@ -49,7 +49,7 @@ record Policy(List<Rule> rules) {
     }
 
     /** Upstream reads such policies too, so there are some in use. */
-    private static void passOver(List<Place> unknown) {
+    private static void passOver(List<ValidationPath> unknown) {
         unknown.forEach(field ->
                 log.atWarn().addKeyValue("field", field.path()).log("ignoring an unknown field in the audit policy"));
     }

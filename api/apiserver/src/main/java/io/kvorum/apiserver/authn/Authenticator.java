@@ -25,7 +25,7 @@ public final class Authenticator implements AutoCloseable {
 
     public Authenticator(
             AuthenticationConfig config,
-            BearerTokens serviceAccounts,
+            ServiceAccountAuthenticator serviceAccounts,
             ClusterObjects objects,
             ImpersonationRule rule,
             InstantSource clock) {
@@ -55,27 +55,27 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** @param audiences empty for the API server's own */
-    public TokenAnswer check(String token, List<String> audiences) {
+    public TokenResult check(String token, List<String> audiences) {
         List<String> wanted = audiences.isEmpty() ? config.apiAudiences() : audiences;
         List<String> reasons = new ArrayList<>();
         for (TokenAuthenticator each : tokens) {
             switch (each.check(token, wanted).orElse(null)) {
                 case null -> {}
-                case TokenAnswer.Refused(String reason) -> reasons.add(reason);
-                case TokenAnswer.Known(Caller caller, List<String> named) -> {
+                case TokenResult.Refused(String reason) -> reasons.add(reason);
+                case TokenResult.Known(Caller caller, List<String> named) -> {
                     List<String> granted = named.isEmpty()
                             ? wanted.stream()
                                     .filter(config.apiAudiences()::contains)
                                     .toList()
                             : named;
                     if (!granted.isEmpty()) {
-                        return new TokenAnswer.Known(authenticated(caller), granted);
+                        return new TokenResult.Known(authenticated(caller), granted);
                     }
                     reasons.add("the token is for %s, not for %s".formatted(config.apiAudiences(), wanted));
                 }
             }
         }
-        return new TokenAnswer.Refused(
+        return new TokenResult.Refused(
                 reasons.isEmpty() ? "the token was not issued by this cluster" : String.join(", ", reasons));
     }
 
@@ -98,8 +98,8 @@ public final class Authenticator implements AutoCloseable {
 
     private Caller byToken(String token, Exchange exchange) {
         return switch (check(token, List.of())) {
-            case TokenAnswer.Known known -> known.caller();
-            case TokenAnswer.Refused refused -> {
+            case TokenResult.Known known -> known.caller();
+            case TokenResult.Refused refused -> {
                 log.atDebug()
                         .addKeyValue("reason", refused.reason())
                         .addKeyValue("from", exchange.remoteAddress())

@@ -33,7 +33,7 @@ final class BootstrapTokens implements TokenAuthenticator {
     }
 
     @Override
-    public Optional<TokenAnswer> check(String token, List<String> audiences) {
+    public Optional<TokenResult> check(String token, List<String> audiences) {
         Matcher parts = TOKEN.matcher(token);
         if (!parts.matches()) {
             return Optional.empty();
@@ -45,15 +45,15 @@ final class BootstrapTokens implements TokenAuthenticator {
                 .filter(secret -> isSame(value(secret, "token-id"), id))
                 .filter(secret -> isSame(value(secret, "token-secret"), parts.group(2)))
                 .map(secret -> caller(id, secret))
-                .orElseGet(() -> new TokenAnswer.Refused("bootstrap token not found")));
+                .orElseGet(() -> new TokenResult.Refused("bootstrap token not found")));
     }
 
-    private TokenAnswer caller(String id, ObjectNode secret) {
+    private TokenResult caller(String id, ObjectNode secret) {
         if (!value(secret, "usage-bootstrap-authentication").equals("true")) {
-            return new TokenAnswer.Refused("bootstrap token %s is not enabled for authentication".formatted(id));
+            return new TokenResult.Refused("bootstrap token %s is not enabled for authentication".formatted(id));
         }
         if (isExpired(value(secret, "expiration"))) {
-            return new TokenAnswer.Refused("bootstrap token %s has expired".formatted(id));
+            return new TokenResult.Refused("bootstrap token %s has expired".formatted(id));
         }
         List<String> groups = new ArrayList<>(List.of("system:bootstrappers"));
         Arrays.stream(value(secret, "auth-extra-groups").split(","))
@@ -63,11 +63,11 @@ final class BootstrapTokens implements TokenAuthenticator {
                 .skip(1)
                 .filter(group -> !GROUP.matcher(group).matches())
                 .findFirst()
-                .<TokenAnswer>map(wrong -> new TokenAnswer.Refused(
+                .<TokenResult>map(wrong -> new TokenResult.Refused(
                         "bootstrap token %s has the group \"%s\", which does not match system:bootstrappers:*"
                                 .formatted(id, wrong)))
                 .orElseGet(() ->
-                        new TokenAnswer.Known(new Caller("system:bootstrap:" + id, "", groups, Map.of()), List.of()));
+                        new TokenResult.Known(new Caller("system:bootstrap:" + id, "", groups, Map.of()), List.of()));
     }
 
     /** A time that cannot be read has passed. */

@@ -20,12 +20,12 @@ final class ClientCertificates {
 
     private final X509TrustManager trust;
     private final InstantSource clock;
-    private final Remembered<X509Certificate, Caller> verified;
+    private final ExpiringCache<X509Certificate, Caller> verified;
 
     ClientCertificates(X509TrustManager trust, InstantSource clock) {
         this.trust = trust;
         this.clock = clock;
-        this.verified = new Remembered<>(clock);
+        this.verified = new ExpiringCache<>(clock);
     }
 
     /** Empty for a chain that no client CA signed. */

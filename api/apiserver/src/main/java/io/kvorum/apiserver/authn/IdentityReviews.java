@@ -20,17 +20,17 @@ public final class IdentityReviews {
         if (token.isEmpty()) {
             throw ApiException.badRequest("token is required for TokenReview in authentication");
         }
-        TokenAnswer answer =
+        TokenResult answer =
                 authenticator.check(token, Fields.strings(review.path("spec").path("audiences")));
         ObjectNode status = review.putObject("status");
         switch (answer) {
-            case TokenAnswer.Known known -> {
+            case TokenResult.Known known -> {
                 status.put("authenticated", true);
                 putUser(status.putObject("user"), known.caller());
                 ArrayNode audiences = status.putArray("audiences");
                 known.audiences().forEach(audiences::add);
             }
-            case TokenAnswer.Refused refused ->
+            case TokenResult.Refused refused ->
                 status.put("error", "[invalid bearer token, " + refused.reason() + "]")
                         .putObject("user");
         }

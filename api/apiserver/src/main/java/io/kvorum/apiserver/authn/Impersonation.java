@@ -72,7 +72,7 @@ final class Impersonation {
         List<String> groups = new ArrayList<>(named);
         String[] account = account(user);
         if (groups.isEmpty() && account.length == 2) {
-            groups.addAll(BearerTokens.serviceAccountGroups(account[0]));
+            groups.addAll(ServiceAccountAuthenticator.serviceAccountGroups(account[0]));
         }
         String everybody = user.equals(Caller.ANONYMOUS.user()) ? "system:unauthenticated" : "system:authenticated";
         if (!groups.contains(everybody) && !groups.contains("system:unauthenticated")) {

@@ -9,7 +9,7 @@ public interface TokenAuthenticator extends AutoCloseable {
      * @param audiences for one of which the token must be, if its sort is for any in particular
      * @return empty for a token of another sort
      */
-    Optional<TokenAnswer> check(String token, List<String> audiences);
+    Optional<TokenResult> check(String token, List<String> audiences);
 
     /** Releases resources, such as the connection to the issuer. */
     @Override

@@ -5,9 +5,9 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -51,7 +51,7 @@ public final class TokenSecretUsage {
                     registry.type(KnownResources.SECRETS), Fields.namespace(secret), Fields.name(secret));
             registry.update(
                     path,
-                    Part.OBJECT,
+                    WriteScope.OBJECT,
                     current -> {
                         if (Fields.uid(current).equals(uid)) {
                             current.withObjectProperty("metadata")

@@ -6,8 +6,8 @@ import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.selector.MalformedSelector;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,8 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validation of the three kinds of access reviews; an invalid review is rejected with 422. Stateless. */
 final class AccessReviewRules {
-    private static final Place RESOURCE = Place.of("spec", "resourceAttributes");
-    private static final Place NON_RESOURCE = Place.of("spec", "nonResourceAttributes");
+    private static final ValidationPath RESOURCE = ValidationPath.of("spec", "resourceAttributes");
+    private static final ValidationPath NON_RESOURCE = ValidationPath.of("spec", "nonResourceAttributes");
     private static final List<String> WITH_VALUES = List.of("In", "NotIn");
     private static final List<String> WITHOUT_VALUES = List.of("Exists", "DoesNotExist");
     /** The server sets or clears the other fields of the metadata. */
@@ -32,13 +32,13 @@ final class AccessReviewRules {
     }
 
     static void check(ObjectNode review) {
-        Problems problems = commonProblems(review, "must be empty");
+        ValidationErrors problems = commonProblems(review, "must be empty");
         subject(review.path("spec"), problems);
         reject(problems);
     }
 
     static void checkLocal(ObjectNode review) {
-        Problems problems = commonProblems(review, "must be empty except for namespace");
+        ValidationErrors problems = commonProblems(review, "must be empty except for namespace");
         JsonNode spec = review.path("spec");
         subject(spec, problems);
         String namespace = Tree.text(spec, "resourceAttributes", "namespace");
@@ -84,8 +84,8 @@ final class AccessReviewRules {
         return WITH_VALUES.contains(operator) || WITHOUT_VALUES.contains(operator);
     }
 
-    private static Problems commonProblems(ObjectNode review, String metadataRule) {
-        Problems problems = new Problems();
+    private static ValidationErrors commonProblems(ObjectNode review, String metadataRule) {
+        ValidationErrors problems = new ValidationErrors();
         JsonNode resource = review.path("spec").path("resourceAttributes");
         JsonNode nonResource = review.path("spec").path("nonResourceAttributes");
         if (resource.isObject() && nonResource.isObject()) {
@@ -99,22 +99,22 @@ final class AccessReviewRules {
         if (CLIENT_METADATA.stream()
                 .anyMatch(field -> !metadata.path(field).isEmpty()
                         || !Tree.text(metadata, field).isEmpty())) {
-            problems.invalid(Place.of("metadata"), metadataRule);
+            problems.invalid(ValidationPath.of("metadata"), metadataRule);
         }
         return problems;
     }
 
-    private static void subject(JsonNode spec, Problems problems) {
+    private static void subject(JsonNode spec, ValidationErrors problems) {
         if (Tree.text(spec, "user").isEmpty() && spec.path("groups").isEmpty()) {
-            problems.invalid(Place.of("spec", "user"), "", "at least one of user or group must be specified");
+            problems.invalid(ValidationPath.of("spec", "user"), "", "at least one of user or group must be specified");
         }
     }
 
-    private static void selector(JsonNode attributes, String field, Problems problems) {
+    private static void selector(JsonNode attributes, String field, ValidationErrors problems) {
         if (!attributes.path(field).isObject()) {
             return;
         }
-        Place at = RESOURCE.field(field);
+        ValidationPath at = RESOURCE.field(field);
         String raw = Tree.text(attributes, field, "rawSelector");
         List<ObjectNode> requirements = Tree.objects(attributes, field, "requirements");
         if (!raw.isEmpty() && !requirements.isEmpty()) {
@@ -134,7 +134,8 @@ final class AccessReviewRules {
     }
 
     /** An unknown operator is valid, because it may come from a newer client. */
-    private static void requirement(JsonNode requirement, boolean isLabel, Place at, Problems problems) {
+    private static void requirement(
+            JsonNode requirement, boolean isLabel, ValidationPath at, ValidationErrors problems) {
         String key = Tree.text(requirement, "key");
         String operator = Tree.text(requirement, "operator");
         List<String> values = Tree.texts(requirement, "values");
@@ -154,7 +155,7 @@ final class AccessReviewRules {
         }
     }
 
-    private static void reject(Problems problems) {
+    private static void reject(ValidationErrors problems) {
         if (problems.count() > 0) {
             throw ApiException.invalid("", "authorization.k8s.io", "", problems.causes());
         }

@@ -33,8 +33,8 @@ public final class Authorizer implements AutoCloseable {
     private static final String ADMINISTRATORS = "system:masters";
     private static final Set<String> SESSIONS = Set.of("pods/exec", "pods/attach", "pods/portforward");
 
-    private final RbacFeed rbac = new RbacFeed();
-    private final NodeFeed nodes = new NodeFeed();
+    private final RbacWatcher rbac = new RbacWatcher();
+    private final NodeGraph nodes = new NodeGraph();
     private final NodeAuthorizer nodeAuthorizer;
     private final ClusterObjects objects;
 

@@ -17,12 +17,12 @@ final class NodeAuthorizer {
     private static final List<String> READS = List.of("get", "list", "watch");
     private static final Decision ALLOWED = new Allowed("node");
 
-    private final NodeFeed feed;
+    private final NodeGraph feed;
     private final ClusterObjects objects;
     private final List<PolicyRule> rules;
 
     /** @param rules what every node may do whatever runs on it */
-    NodeAuthorizer(NodeFeed feed, ClusterObjects objects, List<PolicyRule> rules) {
+    NodeAuthorizer(NodeGraph feed, ClusterObjects objects, List<PolicyRule> rules) {
         this.feed = feed;
         this.objects = objects;
         this.rules = List.copyOf(rules);

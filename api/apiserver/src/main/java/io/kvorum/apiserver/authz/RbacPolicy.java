@@ -14,7 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 
-/** Evaluates roles and bindings. It reads the maps of {@link RbacFeed} as they change. Thread-safe. */
+/** Evaluates roles and bindings. It reads the maps of {@link RbacWatcher} as they change. Thread-safe. */
 final class RbacPolicy {
     /** The key of a role or binding. The namespace is empty for cluster-scoped ones. */
     record RoleKey(String namespace, String name) implements Comparable<RoleKey> {

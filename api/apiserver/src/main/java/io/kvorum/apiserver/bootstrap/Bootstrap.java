@@ -5,9 +5,9 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -112,10 +112,10 @@ public final class Bootstrap implements AutoCloseable {
     }
 
     private void ensureAll() throws InterruptedException {
-        StartObjects.namespaces().forEach(this::ensureExists);
+        BootstrapObjects.namespaces().forEach(this::ensureExists);
         List<Callable<Boolean>> steps = new ArrayList<>();
-        List<Entry> once = new ArrayList<>(StartObjects.priorityClasses());
-        once.add(StartObjects.service(identity));
+        List<Entry> once = new ArrayList<>(BootstrapObjects.priorityClasses());
+        once.add(BootstrapObjects.service(identity));
         once.forEach(entry -> steps.add(() -> ensureExists(entry)));
         DefaultPolicy.entries().forEach(entry -> steps.add(() -> ensurePolicy(entry)));
         try (var workers = Executors.newFixedThreadPool(
@@ -136,8 +136,8 @@ public final class Bootstrap implements AutoCloseable {
 
     /** Reads the local replica first, which puts no load on other servers. */
     private void restoreDeleted() {
-        List<Entry> kept = new ArrayList<>(StartObjects.namespaces());
-        kept.add(StartObjects.service(identity));
+        List<Entry> kept = new ArrayList<>(BootstrapObjects.namespaces());
+        kept.add(BootstrapObjects.service(identity));
         kept.stream()
                 .filter(entry -> !exists(() -> registry.get(path(entry), "0")))
                 .forEach(this::createUnlessThere);
@@ -170,9 +170,9 @@ public final class Bootstrap implements AutoCloseable {
 
     /** Creates the objects that only other programs need. Startup does not wait for them. */
     private void ensureRest() {
-        ensureSame(StartObjects.authentication(identity.authorities()));
-        createUnlessThere(StartObjects.serviceRange(registry.serviceRanges()));
-        createUnlessThere(StartObjects.tokenTracking(clock.instant()));
+        ensureSame(BootstrapObjects.authentication(identity.authorities()));
+        createUnlessThere(BootstrapObjects.serviceRange(registry.serviceRanges()));
+        createUnlessThere(BootstrapObjects.tokenTracking(clock.instant()));
     }
 
     /** Everything but metadata is as given. */
@@ -224,7 +224,7 @@ public final class Bootstrap implements AutoCloseable {
         ObjectPath path = path(entry);
         ObjectNode current = registry.tree(path.type(), registry.get(path).object());
         if (!change.apply(current).equals(current)) {
-            registry.update(path, Part.OBJECT, change::apply, WriteOptions.PLAIN);
+            registry.update(path, WriteScope.OBJECT, change::apply, WriteOptions.PLAIN);
         }
     }
 

@@ -9,9 +9,9 @@ import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.registry.DeleteOptions;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,7 +113,8 @@ public final class LocalApiServices implements AutoCloseable {
     }
 
     private void create(LocalApi api) {
-        ObjectNode object = api.writeTo(StartObjects.object("apiregistration.k8s.io/v1", "APIService", "", api.name()));
+        ObjectNode object =
+                api.writeTo(BootstrapObjects.object("apiregistration.k8s.io/v1", "APIService", "", api.name()));
         write(api.name(), () -> registry.create(type(), "", object, WriteOptions.PLAIN));
     }
 
@@ -122,7 +123,7 @@ public final class LocalApiServices implements AutoCloseable {
                 api.name(),
                 () -> registry.update(
                         new ObjectPath(type(), "", api.name()),
-                        Part.OBJECT,
+                        WriteScope.OBJECT,
                         current -> LocalApi.of(current).isPresent() ? api.writeTo(current.deepCopy()) : current,
                         WriteOptions.PLAIN));
     }

@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.bootstrap;
 
-import static io.kvorum.apiserver.bootstrap.StartObjects.object;
+import static io.kvorum.apiserver.bootstrap.BootstrapObjects.object;
 
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.KnownResources;

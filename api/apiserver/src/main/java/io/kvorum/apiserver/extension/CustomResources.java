@@ -8,15 +8,15 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.kinds.CustomResource;
 import io.kvorum.kinds.custom.Definition;
-import io.kvorum.kinds.custom.Patterns;
+import io.kvorum.kinds.custom.RegexCache;
 import io.kvorum.kinds.extension.CustomResourceDefinition;
 import io.kvorum.registry.DeleteOptions;
 import io.kvorum.registry.ListOptions;
 import io.kvorum.registry.ObjectList;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -47,7 +47,7 @@ public final class CustomResources implements AutoCloseable {
     private final ClusterObjects objects;
     private final InstantSource clock;
     private final WebhookCalls converters;
-    private final Patterns patterns = new Patterns();
+    private final RegexCache patterns = new RegexCache();
     private final Map<String, ObjectNode> definitions = new TreeMap<>();
     /** Capacity one: it only signals that something changed. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
@@ -239,7 +239,7 @@ public final class CustomResources implements AutoCloseable {
         }
         registry.update(
                 path(registry.type(KnownResources.DEFINITIONS), definition),
-                Part.STATUS,
+                WriteScope.STATUS,
                 current -> names.applyTo(current, clock.instant()),
                 WriteOptions.PLAIN);
         return true;
@@ -251,7 +251,7 @@ public final class CustomResources implements AutoCloseable {
         if (isEmpty) {
             registry.update(
                     path(registry.type(KnownResources.DEFINITIONS), definition),
-                    Part.SERVER,
+                    WriteScope.SERVER,
                     current -> {
                         current.withObjectProperty("metadata")
                                 .withArrayProperty("finalizers")

@@ -21,8 +21,8 @@ public final class PriorityAndFairness implements AutoCloseable {
     private final Seats seats;
     private final Duration patience;
     private final RequestCost cost;
-    private final FlowUpkeep upkeep;
-    private final FlowFeed feed;
+    private final FlowControlReconciler upkeep;
+    private final FlowConfigurationWatcher feed;
     private final FlowMetrics metrics;
 
     /** @param places the server's concurrency limit */
@@ -36,8 +36,8 @@ public final class PriorityAndFairness implements AutoCloseable {
         this.seats = new Seats(places);
         this.patience = requestTimeout.dividedBy(4);
         this.cost = new RequestCost(registry);
-        this.upkeep = new FlowUpkeep(registry, clock);
-        this.feed = new FlowFeed(objects, seats, upkeep::wake);
+        this.upkeep = new FlowControlReconciler(registry, clock);
+        this.feed = new FlowConfigurationWatcher(objects, seats, upkeep::wake);
         this.metrics =
                 new FlowMetrics(metrics, seats, () -> feed.current().levels().values());
     }

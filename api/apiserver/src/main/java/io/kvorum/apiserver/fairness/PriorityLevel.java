@@ -5,7 +5,7 @@ import io.kvorum.apiserver.fairness.WaitingRequests.Ticket;
 /** The seats and the queue of one priority level. Not thread-safe. */
 final class PriorityLevel {
     private final WaitingRequests waiting = new WaitingRequests();
-    private final RetryAdvice advice = new RetryAdvice();
+    private final RetryAfter advice = new RetryAfter();
     private LevelSettings settings;
     private int nominal;
     private int reserved;

@@ -1,17 +1,17 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.apimachinery.codec.Target;
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
-import io.kvorum.registry.Gate;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
+import io.kvorum.registry.WriteAdmission;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,15 +22,15 @@ final class Bindings {
     private static final GroupVersionResource PODS = new GroupVersionResource("", "v1", "pods");
     private static final GroupVersionResource BINDING = new GroupVersionResource("", "v1", "pods/binding");
 
-    private static final Target BODY =
-            Target.of(new GroupVersionKind("", "v1", "Binding"), "io.k8s.api.core.v1.Binding");
+    private static final DecodeTarget BODY =
+            DecodeTarget.of(new GroupVersionKind("", "v1", "Binding"), "io.k8s.api.core.v1.Binding");
 
     private final Registry registry;
-    private final Bodies bodies;
-    private final Answers answers;
+    private final RequestDecoder bodies;
+    private final ResponseWriter answers;
     private final InstantSource clock;
 
-    Bindings(Registry registry, Bodies bodies, Answers answers, InstantSource clock) {
+    Bindings(Registry registry, RequestDecoder bodies, ResponseWriter answers, InstantSource clock) {
         this.registry = registry;
         this.bodies = bodies;
         this.answers = answers;
@@ -38,7 +38,7 @@ final class Bindings {
     }
 
     /** @param nameInUrl empty when the binding itself names the pod */
-    void bind(Call call, String nameInUrl) throws IOException {
+    void bind(ResourceRequest call, String nameInUrl) throws IOException {
         ObjectNode binding = bodies.object(call, BODY);
         String name = Tree.text(binding, "metadata", "name");
         if (!nameInUrl.isEmpty() && !nameInUrl.equals(name)) {
@@ -53,13 +53,13 @@ final class Bindings {
         if (node.isEmpty()) {
             throw ApiException.unclassified("target.name: Required value");
         }
-        new AdmissionGate(call, Operation.CREATE, call.isDryRun()).admit(binding);
+        new RequestAdmission(call, Operation.CREATE, call.isDryRun()).admit(binding);
         ObjectPath path = new ObjectPath(registry.type(PODS), call.info().namespace(), name);
         registry.update(
                 path,
-                Part.SERVER,
+                WriteScope.SERVER,
                 current -> bound(current, binding, node, name),
-                new WriteOptions(call.isDryRun(), call.term(), Gate.OPEN));
+                new WriteOptions(call.isDryRun(), call.term(), WriteAdmission.OPEN));
         answers.status(call, new ApiStatus(201, "", "", null));
     }
 

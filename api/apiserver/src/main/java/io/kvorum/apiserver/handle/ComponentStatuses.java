@@ -20,14 +20,14 @@ final class ComponentStatuses {
     private static final List<String> NAMES = List.of("scheduler", "controller-manager", STORE);
 
     private final Registry registry;
-    private final Answers answers;
+    private final ResponseWriter answers;
 
-    ComponentStatuses(Registry registry, Answers answers) {
+    ComponentStatuses(Registry registry, ResponseWriter answers) {
         this.registry = registry;
         this.answers = answers;
     }
 
-    void handle(Call call) throws IOException {
+    void handle(ResourceRequest call) throws IOException {
         call.warn("v1 ComponentStatus is deprecated in v1.19+");
         switch (call.info().verb()) {
             case "list" -> answers.trees(call, NAMES.stream().map(this::status).toList(), Tree.object());

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ConnectOptions {
     private ConnectOptions() {}
 
-    static ObjectNode of(Call call) {
+    static ObjectNode of(ResourceRequest call) {
         GroupVersionKind kind = call.type()
                 .subresource(call.info().subresource())
                 .map(ResourceType.Subresource::kind)

@@ -11,7 +11,7 @@ import java.util.Map;
 public record Delegates(
         TokenIssuer tokens,
         ConnectHandler connections,
-        CreateRight creating,
+        CreateAuthorizer creating,
         ServerMemory memory,
         Map<String, VirtualResource> virtual) {
     public Delegates {

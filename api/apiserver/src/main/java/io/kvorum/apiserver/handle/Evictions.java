@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.apimachinery.codec.Target;
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -12,12 +12,12 @@ import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.registry.DeleteOptions;
-import io.kvorum.registry.Gate;
 import io.kvorum.registry.ListOptions;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
+import io.kvorum.registry.WriteAdmission;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import io.kvorum.registry.cache.StoredObject;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -33,8 +33,8 @@ final class Evictions {
     private static final GroupVersionResource BUDGETS =
             new GroupVersionResource("policy", "v1", "poddisruptionbudgets");
     /** Clients also send it as policy/v1beta1. */
-    private static final Target EVICTION =
-            new Target(new GroupVersionKind("policy", "v1", "Eviction"), "io.k8s.api.policy.v1.Eviction", true);
+    private static final DecodeTarget EVICTION =
+            new DecodeTarget(new GroupVersionKind("policy", "v1", "Eviction"), "io.k8s.api.policy.v1.Eviction", true);
 
     private static final Set<String> PHASES_WITHOUT_BUDGET = Set.of("Succeeded", "Failed", "Pending");
     /** The time that the disruption controller may need to process a changed budget. */
@@ -45,36 +45,36 @@ final class Evictions {
     private static final int MAX_DISRUPTED_PODS = 2000;
 
     private final Registry registry;
-    private final Bodies bodies;
-    private final Answers answers;
+    private final RequestDecoder bodies;
+    private final ResponseWriter answers;
     private final InstantSource clock;
 
-    Evictions(Registry registry, Bodies bodies, Answers answers, InstantSource clock) {
+    Evictions(Registry registry, RequestDecoder bodies, ResponseWriter answers, InstantSource clock) {
         this.registry = registry;
         this.bodies = bodies;
         this.answers = answers;
         this.clock = clock;
     }
 
-    void evict(Call call) throws IOException {
+    void evict(ResourceRequest call) throws IOException {
         ObjectNode eviction = bodies.object(call, EVICTION);
         boolean isDryRun = call.isDryRun()
                 || !Tree.list(eviction, "deleteOptions", "dryRun").isEmpty();
 
-        new AdmissionGate(call, Operation.CREATE, isDryRun).admit(eviction);
+        new RequestAdmission(call, Operation.CREATE, isDryRun).admit(eviction);
         if (!Tree.text(eviction, "metadata", "name").equals(call.info().name())) {
             throw ApiException.badRequest("name in URL does not match name in Eviction object");
         }
         ObjectNode pod = registry.tree(call.type(), registry.get(call.path()).object());
-        DeleteOptions options = Bodies.deleteOptions(Tree.at(eviction, "deleteOptions"));
+        DeleteOptions options = RequestDecoder.deleteOptions(Tree.at(eviction, "deleteOptions"));
         options.checkPreconditions(call.path(), pod);
         boolean isFree = PHASES_WITHOUT_BUDGET.contains(Tree.text(pod, "status", "phase"))
                 || Tree.has(pod, "metadata", "deletionTimestamp");
         if (!isFree) {
             spend(call, pod, isDryRun);
         }
-        WriteOptions writing = new WriteOptions(isDryRun, call.term(), Gate.OPEN);
-        registry.update(call.path(), Part.SERVER, current -> marked(call, current, options), writing);
+        WriteOptions writing = new WriteOptions(isDryRun, call.term(), WriteAdmission.OPEN);
+        registry.update(call.path(), WriteScope.SERVER, current -> marked(call, current, options), writing);
         // The condition has changed the resourceVersion, so the UID identifies the pod from here on.
         registry.delete(
                 call.path(),
@@ -84,7 +84,7 @@ final class Evictions {
     }
 
     /** The condition lets a Job's podFailurePolicy tell an eviction from a failure. */
-    private ObjectNode marked(Call call, ObjectNode pod, DeleteOptions options) {
+    private ObjectNode marked(ResourceRequest call, ObjectNode pod, DeleteOptions options) {
         options.checkPreconditions(call.path(), pod);
         Conditions.set(Tree.ensureObject(pod, "status"), "DisruptionTarget", "True", clock.instant())
                 .put("reason", "EvictionByEvictionAPI")
@@ -92,7 +92,7 @@ final class Evictions {
         return pod;
     }
 
-    private void spend(Call call, ObjectNode pod, boolean isDryRun) {
+    private void spend(ResourceRequest call, ObjectNode pod, boolean isDryRun) {
         ResourceType type = registry.type(BUDGETS);
         List<ObjectNode> budgets = new ArrayList<>();
         for (StoredObject item :
@@ -112,9 +112,9 @@ final class Evictions {
             String budget = Tree.text(budgets.getFirst(), "metadata", "name");
             registry.update(
                     new ObjectPath(type, call.namespace(), budget),
-                    Part.STATUS,
+                    WriteScope.STATUS,
                     current -> spent(current, Tree.text(pod, "metadata", "name")),
-                    new WriteOptions(isDryRun, call.term(), Gate.OPEN));
+                    new WriteOptions(isDryRun, call.term(), WriteAdmission.OPEN));
         }
     }
 

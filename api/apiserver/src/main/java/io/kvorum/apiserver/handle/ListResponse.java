@@ -16,14 +16,14 @@ import tools.jackson.databind.node.ObjectNode;
 final class ListResponse {
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private final Call call;
+    private final ResourceRequest call;
     private final boolean isPretty;
 
     interface ItemWriter<T> {
         void write(T item, OutputStream out) throws IOException;
     }
 
-    ListResponse(Call call, boolean isPretty) {
+    ListResponse(ResourceRequest call, boolean isPretty) {
         this.call = call;
         this.isPretty = isPretty;
     }

@@ -12,7 +12,7 @@ final class LogParameters {
     private LogParameters() {}
 
     /** @throws ApiException 400 for a malformed value, 422 for one that is out of range */
-    static void check(Call call) {
+    static void check(ResourceRequest call) {
         List<Cause> causes = new ArrayList<>();
         atLeast(call, "tailLines", 0, causes);
         atLeast(call, "limitBytes", 1, causes);
@@ -33,7 +33,7 @@ final class LogParameters {
         }
     }
 
-    private static void atLeast(Call call, String name, long least, List<Cause> causes) {
+    private static void atLeast(ResourceRequest call, String name, long least, List<Cause> causes) {
         long value = call.number(name).orElse(least);
         if (value < least) {
             String bound = least == 0 ? "greater than or equal to 0" : "greater than 0";

@@ -1,12 +1,12 @@
 package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.apply.FieldOwnership;
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Decoded;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
 import io.kvorum.apimachinery.codec.PatchReader;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.patch.JsonPatch;
 import io.kvorum.apimachinery.patch.MergePatch;
 import io.kvorum.apimachinery.patch.Patch;
@@ -40,21 +40,21 @@ final class Patches {
     }
 
     /** @throws ApiException 415 for a Content-Type that is no patch of this resource */
-    static boolean isApply(Call call) {
+    static boolean isApply(ResourceRequest call) {
         return type(call) == PatchType.APPLY;
     }
 
-    private static PatchType type(Call call) {
+    private static PatchType type(ResourceRequest call) {
 
         return PatchType.of(call.header("Content-Type"), call.kind().takesStrategicMerge() ? ALL : WITHOUT_STRATEGIC);
     }
 
     /** A JSON patch, merge patch or strategic merge patch of the target. */
-    Update patch(Call call, Target target) throws IOException {
-        byte[] text = Bodies.read(call);
+    Update patch(ResourceRequest call, DecodeTarget target) throws IOException {
+        byte[] text = RequestDecoder.read(call);
         WriteParameters.check(call);
         PatchReader.Body body = reader.json(text);
-        JsonNode document = Bodies.reserved(call, body.root());
+        JsonNode document = RequestDecoder.reserved(call, body.root());
         Patch patch = switch (type(call)) {
             case JSON -> JsonPatch.of(document);
             case STRATEGIC -> StrategicMergePatch.of(document, registry.kinds(), target.schema());
@@ -71,7 +71,7 @@ final class Patches {
         };
     }
 
-    private static List<String> duplicates(Call call, PatchReader.Body body) {
+    private static List<String> duplicates(ResourceRequest call, PatchReader.Body body) {
         return call.fieldValidation() == FieldValidation.IGNORE
                 ? List.of()
                 : body.duplicates().stream()
@@ -79,7 +79,7 @@ final class Patches {
                         .toList();
     }
 
-    private ObjectNode decode(Call call, Patch patch, ObjectNode current, Target target) {
+    private ObjectNode decode(ResourceRequest call, Patch patch, ObjectNode current, DecodeTarget target) {
         ObjectNode patched = patch.applyTo(current);
         if (patch instanceof StrategicMergePatch) {
             patched.remove(List.of("apiVersion", "kind")); // its target has a type, which it cannot change
@@ -108,7 +108,8 @@ final class Patches {
     }
 
     /** In a patch the UID is a field like any other, whereas in an update it is a precondition. A stale patch remains a conflict. */
-    private static ObjectNode checked(Call call, Target target, ObjectNode patched, ObjectNode current) {
+    private static ObjectNode checked(
+            ResourceRequest call, DecodeTarget target, ObjectNode patched, ObjectNode current) {
         call.checkName(patched);
         String uid = Tree.text(patched, "metadata", "uid");
         if (uid.isEmpty() || uid.equals(Tree.text(current, "metadata", "uid"))) {
@@ -141,13 +142,13 @@ final class Patches {
      *
      * @param target the resource's kind, or that of a subresource
      */
-    ObjectNode configuration(Call call, Target target) throws IOException {
+    ObjectNode configuration(ResourceRequest call, DecodeTarget target) throws IOException {
         // Read before anything is rejected: otherwise HTTP/2 cancels the upload, and the client may not see the
         // response.
-        byte[] text = Bodies.read(call);
+        byte[] text = RequestDecoder.read(call);
         WriteParameters.check(call);
         PatchReader.Body body = reader.yaml(text);
-        if (!(Bodies.reserved(call, body.root()) instanceof ObjectNode configuration)) {
+        if (!(RequestDecoder.reserved(call, body.root()) instanceof ObjectNode configuration)) {
             throw ApiException.badRequest("error decoding YAML: the body of an apply request must be an object");
         }
         GroupVersion version = GroupVersion.parse(Tree.text(configuration, "apiVersion"));
@@ -170,13 +171,13 @@ final class Patches {
     }
 
     /** Returns the update that applies a configuration. On an empty object it creates the new one. */
-    Update apply(Call call, ObjectNode configuration) {
+    Update apply(ResourceRequest call, ObjectNode configuration) {
         Update applying = registry.applying(
                 call.type(),
                 configuration,
                 call.manager(),
                 call.exchange().query().flag("force"));
-        Target target = Target.of(call.type());
+        DecodeTarget target = DecodeTarget.of(call.type());
         return current -> {
             ObjectNode merged = applying.apply(current);
             try {

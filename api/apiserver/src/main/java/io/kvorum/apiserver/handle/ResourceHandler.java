@@ -23,11 +23,11 @@ public final class ResourceHandler {
     private final Registry registry;
     private final Admission admission;
     private final Delegates delegates;
-    private final Reading reading;
-    private final Writing writing;
+    private final ReadHandler reading;
+    private final WriteHandler writing;
     private final Subresources subresources;
-    private final Bodies bodies;
-    private final Answers answers;
+    private final RequestDecoder bodies;
+    private final ResponseWriter answers;
     private final ComponentStatuses components;
 
     /** @param chance randomises the timeout of watches that set none */
@@ -36,12 +36,12 @@ public final class ResourceHandler {
         this.registry = registry;
         this.admission = admission;
         this.delegates = delegates;
-        this.bodies = new Bodies(registry.kinds());
+        this.bodies = new RequestDecoder(registry.kinds());
         Tables tables = new Tables(clock);
-        this.answers = new Answers(registry, tables, clock);
+        this.answers = new ResponseWriter(registry, tables, clock);
         WatchResponder watches = new WatchResponder(registry, chance);
-        this.reading = new Reading(registry, answers, tables, watches);
-        this.writing = new Writing(registry, bodies, new Patches(registry), answers, delegates.creating());
+        this.reading = new ReadHandler(registry, answers, tables, watches);
+        this.writing = new WriteHandler(registry, bodies, new Patches(registry), answers, delegates.creating());
         this.components = new ComponentStatuses(registry, answers);
         this.subresources = new Subresources(registry, bodies, answers, writing, reading, delegates, clock);
     }
@@ -57,11 +57,11 @@ public final class ResourceHandler {
         }
     }
 
-    private Call call(Route.Resource route, Authorized request, Exchange exchange, Reservations reserved) {
-        return new Call(request, exchange, route.type(), route.kind(), admission, reserved);
+    private ResourceRequest call(Route.Resource route, Authorized request, Exchange exchange, Reservations reserved) {
+        return new ResourceRequest(request, exchange, route.type(), route.kind(), admission, reserved);
     }
 
-    private void handle(Call call) throws IOException {
+    private void handle(ResourceRequest call) throws IOException {
         if (!call.isOwnComponent()) {
             call.kind().deprecation().ifPresent(call::warn);
         }
@@ -94,7 +94,7 @@ public final class ResourceHandler {
                 new ApiStatus(404, "NotFound", "the server could not find the requested resource", null));
     }
 
-    private void ask(Call call, VirtualResource virtual) throws IOException {
+    private void ask(ResourceRequest call, VirtualResource virtual) throws IOException {
         ObjectNode review = bodies.object(call);
         Normalizer.normalizeRequest(call.type().schema(), review);
         ArrayNode owners = registry.managedFieldsOfNew(call.type(), review, call.manager());
@@ -106,7 +106,7 @@ public final class ResourceHandler {
         answers.tree(call, 201, answer);
     }
 
-    private static void checkPath(Call call) {
+    private static void checkPath(ResourceRequest call) {
         String name = call.info().name();
         if (name.equals(".") || name.equals("..") || name.contains("%")) {
             String why = name.contains("%") ? "may not contain '%'" : "may not be '" + name + "'";
@@ -114,7 +114,7 @@ public final class ResourceHandler {
         }
     }
 
-    private void byVerb(Call call) throws IOException {
+    private void byVerb(ResourceRequest call) throws IOException {
         String verb = call.info().verb();
         if (call.type().id().qualified().equals("componentstatuses")) {
             components.handle(call);

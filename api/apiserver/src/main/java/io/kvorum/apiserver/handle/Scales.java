@@ -1,18 +1,18 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Normalizer;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
-import io.kvorum.registry.Part;
+import io.kvorum.registry.FieldManagement;
 import io.kvorum.registry.Registry;
-import io.kvorum.registry.Tracking;
 import io.kvorum.registry.Update;
+import io.kvorum.registry.WriteScope;
 import java.io.IOException;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -20,10 +20,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Handles the {@code scale} subresource of any kind. Thread-safe. */
 final class Scales {
-    private static final Target SCALE =
-            Target.of(new GroupVersionKind("autoscaling", "v1", "Scale"), "io.k8s.api.autoscaling.v1.Scale");
+    private static final DecodeTarget SCALE =
+            DecodeTarget.of(new GroupVersionKind("autoscaling", "v1", "Scale"), "io.k8s.api.autoscaling.v1.Scale");
 
-    static final Layout COLUMNS = Layout.of(
+    static final TableLayout COLUMNS = TableLayout.of(
             row -> row.name()
                     .number(Tree.number(row.object(), "spec", "replicas"))
                     .number(Tree.number(row.object(), "status", "replicas"))
@@ -34,18 +34,18 @@ final class Scales {
             Column.age());
 
     private final Registry registry;
-    private final Bodies bodies;
+    private final RequestDecoder bodies;
     private final Patches patches;
-    private final Answers answers;
+    private final ResponseWriter answers;
 
-    Scales(Registry registry, Bodies bodies, Patches patches, Answers answers) {
+    Scales(Registry registry, RequestDecoder bodies, Patches patches, ResponseWriter answers) {
         this.registry = registry;
         this.bodies = bodies;
         this.patches = patches;
         this.answers = answers;
     }
 
-    void handle(Call call) throws IOException {
+    void handle(ResourceRequest call) throws IOException {
         ObjectNode object = switch (call.info().verb()) {
             case "get" ->
                 withReplicas(
@@ -71,7 +71,7 @@ final class Scales {
     }
 
     /** A missing field must not read as zero replicas, for which an autoscaler would stop scaling. */
-    private static ObjectNode withReplicas(Call call, ObjectNode object) {
+    private static ObjectNode withReplicas(ResourceRequest call, ObjectNode object) {
         List<String> path = call.kind().scale().wanted();
         if (!Tree.has(object, path.toArray(String[]::new))) {
             throw ApiException.internal(
@@ -80,13 +80,13 @@ final class Scales {
         return object;
     }
 
-    private ObjectNode update(Call call, Update update) {
+    private ObjectNode update(ResourceRequest call, Update update) {
         return registry.tree(
-                call.type(), registry.update(call.path(), Part.OBJECT, update, call.writing(Operation.UPDATE)));
+                call.type(), registry.update(call.path(), WriteScope.OBJECT, update, call.writing(Operation.UPDATE)));
     }
 
     /** Applies to the object's own replicas field, so that its manager is recorded there. */
-    private ObjectNode applied(Call call) throws IOException {
+    private ObjectNode applied(ResourceRequest call) throws IOException {
         ObjectNode scale = patches.configuration(call, SCALE);
         ObjectNode configuration = Tree.object();
         configuration.put("apiVersion", call.type().groupVersion().apiVersion());
@@ -102,12 +102,12 @@ final class Scales {
                 call.type(),
                 registry.update(
                         call.path(),
-                        Part.OBJECT,
+                        WriteScope.OBJECT,
                         applying,
-                        call.writing(Operation.UPDATE).tracked(new Tracking.Given())));
+                        call.writing(Operation.UPDATE).tracked(new FieldManagement.Given())));
     }
 
-    private static ObjectNode scaled(Call call, ObjectNode current, ObjectNode scale) {
+    private static ObjectNode scaled(ResourceRequest call, ObjectNode current, ObjectNode scale) {
         JsonNode replicas = Tree.at(scale, "spec", "replicas");
         if (!replicas.isMissingNode() && (!replicas.isIntegralNumber() || replicas.longValue() < 0)) {
             throw ApiException.invalid(
@@ -134,7 +134,7 @@ final class Scales {
         }
     }
 
-    private static ObjectNode scale(Call call, ObjectNode object) {
+    private static ObjectNode scale(ResourceRequest call, ObjectNode object) {
         ObjectNode scale = call.kind().scale().scale(object);
         Normalizer.normalizeRequest(SCALE.schema(), scale);
         return scale;

@@ -1,30 +1,30 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Normalizer;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType.Subresource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.TokenRequests;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
+import io.kvorum.registry.WriteScope;
 import java.io.IOException;
 import java.time.InstantSource;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Dispatches subresource requests. Thread-safe. */
 final class Subresources {
-    private static final Target TOKEN_REQUEST = Target.of(
+    private static final DecodeTarget TOKEN_REQUEST = DecodeTarget.of(
             new GroupVersionKind("authentication.k8s.io", "v1", "TokenRequest"),
             "io.k8s.api.authentication.v1.TokenRequest");
 
     private final Registry registry;
-    private final Bodies bodies;
-    private final Answers answers;
-    private final Writing writing;
-    private final Reading reading;
+    private final RequestDecoder bodies;
+    private final ResponseWriter answers;
+    private final WriteHandler writing;
+    private final ReadHandler reading;
     private final Delegates delegates;
     private final Scales scales;
     private final Bindings bindings;
@@ -32,10 +32,10 @@ final class Subresources {
 
     Subresources(
             Registry registry,
-            Bodies bodies,
-            Answers answers,
-            Writing writing,
-            Reading reading,
+            RequestDecoder bodies,
+            ResponseWriter answers,
+            WriteHandler writing,
+            ReadHandler reading,
             Delegates delegates,
             InstantSource clock) {
         this.registry = registry;
@@ -49,15 +49,15 @@ final class Subresources {
         this.evictions = new Evictions(registry, bodies, answers, clock);
     }
 
-    void handle(Call call) throws IOException {
+    void handle(ResourceRequest call) throws IOException {
         Subresource subresource =
                 call.type().subresource(call.info().subresource()).orElseThrow(ResourceHandler::noSuchResource);
         switch (subresource.name()) {
-            case "status" -> part(call, Part.STATUS);
-            case "finalize" -> part(call, Part.FINALIZE);
-            case "ephemeralcontainers" -> part(call, Part.EPHEMERAL_CONTAINERS);
-            case "resize" -> part(call, Part.RESIZE);
-            case "approval" -> part(call, Part.APPROVAL);
+            case "status" -> part(call, WriteScope.STATUS);
+            case "finalize" -> part(call, WriteScope.FINALIZE);
+            case "ephemeralcontainers" -> part(call, WriteScope.EPHEMERAL_CONTAINERS);
+            case "resize" -> part(call, WriteScope.RESIZE);
+            case "approval" -> part(call, WriteScope.APPROVAL);
             case "scale" -> scales.handle(call);
             case "binding" -> bindings.bind(call, call.info().name());
             case "eviction" -> evictions.evict(call);
@@ -68,11 +68,11 @@ final class Subresources {
     }
 
     /** A Binding posted to its own resource names its pod in its metadata. */
-    void bind(Call call) throws IOException {
+    void bind(ResourceRequest call) throws IOException {
         bindings.bind(call, "");
     }
 
-    private void part(Call call, Part part) throws IOException {
+    private void part(ResourceRequest call, WriteScope part) throws IOException {
         switch (call.info().verb()) {
             case "get" -> reading.get(call);
             case "update", "patch" -> writing.change(call, part);
@@ -82,7 +82,7 @@ final class Subresources {
         }
     }
 
-    private void token(Call call) throws IOException {
+    private void token(ResourceRequest call) throws IOException {
         ObjectNode tokenRequest = bodies.object(call, TOKEN_REQUEST);
         ObjectNode account =
                 registry.tree(call.type(), registry.get(call.path()).object());
@@ -90,13 +90,13 @@ final class Subresources {
         Tree.fill(
                 Tree.ensureObject(tokenRequest, "metadata"), "name", call.info().name());
         Tree.fill(Tree.ensureObject(tokenRequest, "spec"), "expirationSeconds", TokenRequests.DEFAULT_SECONDS);
-        new AdmissionGate(call, Operation.CREATE, call.isDryRun()).admit(tokenRequest);
+        new RequestAdmission(call, Operation.CREATE, call.isDryRun()).admit(tokenRequest);
         ObjectNode issued = delegates.tokens().issue(call.request(), account, tokenRequest);
         Normalizer.normalizeRequest(TOKEN_REQUEST.schema(), issued);
         answers.tree(call, 201, issued);
     }
 
-    private void connect(Call call) throws IOException {
+    private void connect(ResourceRequest call) throws IOException {
         if (call.info().subresource().equals("log")) {
             LogParameters.check(call);
         }
@@ -107,7 +107,7 @@ final class Subresources {
         delegates.connections().connect(call.request(), call.exchange(), target);
     }
 
-    static void admitConnection(Call call) {
-        new AdmissionGate(call, Operation.CONNECT, false).admit(ConnectOptions.of(call));
+    static void admitConnection(ResourceRequest call) {
+        new RequestAdmission(call, Operation.CONNECT, false).admit(ConnectOptions.of(call));
     }
 }

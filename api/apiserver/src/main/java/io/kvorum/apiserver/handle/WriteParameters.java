@@ -15,7 +15,7 @@ final class WriteParameters {
     private WriteParameters() {}
 
     /** @throws ApiException 422 that lists every invalid parameter */
-    static void check(Call call) {
+    static void check(ResourceRequest call) {
         List<Cause> causes = new ArrayList<>();
         String manager = call.parameter("fieldManager");
         if (call.info().verb().equals("patch")) {
@@ -79,7 +79,7 @@ final class WriteParameters {
     }
 
     /** @throws ApiException 422 about the options of the request's verb, unless there is no cause */
-    static void reject(Call call, List<Cause> causes) {
+    static void reject(ResourceRequest call, List<Cause> causes) {
         if (causes.isEmpty()) {
             return;
         }

@@ -81,7 +81,7 @@ public final class Connections {
                     throw ApiException.badRequest("you must specify at least 1 of stdin, stdout, stderr");
                 }
                 Backend kubelet = kubelets.at(node, sessionPath(subresource, exchange, pod));
-                if (offered.contains(SocketSession.PROTOCOL)) {
+                if (offered.contains(WebSocketTranslator.PROTOCOL)) {
                     relay.session(exchange, kubelet);
                 } else {
                     relay.upgrade(exchange, kubelet);
@@ -91,11 +91,11 @@ public final class Connections {
                 String ports = ports(exchange);
                 if (ports.isEmpty()
                         && WebSocket.isAskedFor(exchange.requestHeaders())
-                        && !offered.contains(SocketTunnel.PROTOCOL)) {
+                        && !offered.contains(WebSocketTunnel.PROTOCOL)) {
                     throw ApiException.badRequest("query parameter \"port\" is required");
                 }
                 Backend kubelet = kubelets.at(node, podPath("portForward", pod) + ports);
-                if (offered.contains(SocketTunnel.PROTOCOL)) {
+                if (offered.contains(WebSocketTunnel.PROTOCOL)) {
                     relay.tunnel(exchange, kubelet);
                 } else {
                     relay.upgrade(exchange, kubelet);

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.websocket.WebSocket;
-import io.kvorum.pki.AnyServerTrust;
+import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Trust;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class Relay {
     Relay(Supplier<SSLContext> kubeletTls) {
         this.kubelets = new BackendClient(kubeletTls);
         // most pods' certificates have no trusted CA; upstream's proxy does not verify them either
-        SSLContext podTls = Trust.clientContext(new AnyServerTrust(), null);
+        SSLContext podTls = Trust.clientContext(new InsecureTrustManager(), null);
         this.pods = new BackendClient(() -> podTls);
     }
 
@@ -80,7 +80,7 @@ final class Relay {
                 throw refusal(response.statusCode(), text(body));
             }
             if (WebSocket.isAskedFor(exchange.requestHeaders())) {
-                SocketLog.send(exchange, body);
+                WebSocketLog.send(exchange, body);
                 return;
             }
             exchange.responseHeaders().set("Content-Type", "text/plain").set("Cache-Control", "no-cache, private");
@@ -197,23 +197,24 @@ final class Relay {
         void between(WebSocket caller, UpgradedConnection kubelet) throws IOException;
     }
 
-    /** Exec and attach for clients that use {@link SocketSession#PROTOCOL}. */
+    /** Exec and attach for clients that use {@link WebSocketTranslator#PROTOCOL}. */
     void session(Exchange exchange, Backend kubelet) throws IOException {
-        translate(exchange, kubelet, SocketSession.PROTOCOL, SocketSession.STREAMS, (caller, connection) -> {
-            try (SpdyConnection streams = connection.speakSpdy()) {
-                new SocketSession(caller, streams).run(exchange.query());
-            }
-        });
+        translate(
+                exchange, kubelet, WebSocketTranslator.PROTOCOL, WebSocketTranslator.STREAMS, (caller, connection) -> {
+                    try (SpdyConnection streams = connection.speakSpdy()) {
+                        new WebSocketTranslator(caller, streams).run(exchange.query());
+                    }
+                });
     }
 
-    /** Port-forward for clients that use {@link SocketTunnel#PROTOCOL}. */
+    /** Port-forward for clients that use {@link WebSocketTunnel#PROTOCOL}. */
     void tunnel(Exchange exchange, Backend kubelet) throws IOException {
         translate(
                 exchange,
                 kubelet,
-                SocketTunnel.PROTOCOL,
-                SocketTunnel.STREAMS,
-                (caller, connection) -> connection.join(new SocketTunnel(caller)));
+                WebSocketTunnel.PROTOCOL,
+                WebSocketTunnel.STREAMS,
+                (caller, connection) -> connection.join(new WebSocketTunnel(caller)));
     }
 
     private void translate(Exchange exchange, Backend kubelet, String protocol, String streams, Translation translation)
@@ -224,8 +225,8 @@ final class Relay {
         try (UpgradedConnection connection = open(kubelet)) {
             connection.requestStreams(streams);
             ResponseHead head = connection.readHead();
-            if (head.status() != 101 && protocol.equals(SocketSession.PROTOCOL)) {
-                SocketSession.fail(
+            if (head.status() != 101 && protocol.equals(WebSocketTranslator.PROTOCOL)) {
+                WebSocketTranslator.fail(
                         exchange,
                         "unable to upgrade connection: "
                                 + new String(connection.readBody(head), StandardCharsets.UTF_8).strip());

@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.proxy;
 
-import io.kvorum.pki.AnyServerTrust;
+import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.Trust;
 import java.security.GeneralSecurityException;
@@ -42,7 +42,7 @@ public record ServiceReference(String namespace, String name, int port, Proof pr
         return switch (proof) {
             case Proof.By by -> new ServiceCertificate(Trust.in(Pem.certificatesIn(by.authorities())), serverName());
             case Proof.ByMachine _ -> new ServiceCertificate(trustOfMachine(), serverName());
-            case Proof.None _ -> new AnyServerTrust();
+            case Proof.None _ -> new InsecureTrustManager();
         };
     }
 

@@ -1,8 +1,8 @@
 package io.kvorum.apiserver.settings;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +15,7 @@ import tools.jackson.databind.node.JsonNodeType;
  *
  * @param place the field path, for messages
  */
-public record Section(JsonNode node, Place place, Problems problems) {
+public record Section(JsonNode node, ValidationPath place, ValidationErrors problems) {
     /** Complains of all other fields, which are misspelt or from another release. */
     public Section with(String... fields) {
         beside(fields).forEach(other -> problems.forbidden(other, "unknown field"));
@@ -23,11 +23,11 @@ public record Section(JsonNode node, Place place, Problems problems) {
     }
 
     /** Returns the paths of all other fields. */
-    public List<Place> beside(String... fields) {
+    public List<ValidationPath> beside(String... fields) {
         if (!node.isObject()) {
             wrongType(place, node, "an object");
         }
-        List<Place> others = new ArrayList<>();
+        List<ValidationPath> others = new ArrayList<>();
         for (Map.Entry<String, JsonNode> each : node.properties()) {
             if (!List.of(fields).contains(each.getKey())) {
                 others.add(place.field(each.getKey()));
@@ -40,7 +40,7 @@ public record Section(JsonNode node, Place place, Problems problems) {
         return Tree.has(node, field);
     }
 
-    public Place at(String field) {
+    public ValidationPath at(String field) {
         return place.field(field);
     }
 
@@ -91,7 +91,7 @@ public record Section(JsonNode node, Place place, Problems problems) {
         return value;
     }
 
-    private void wrongType(Place where, JsonNode found, String expected) {
+    private void wrongType(ValidationPath where, JsonNode found, String expected) {
         problems.wrongType(where, found.getNodeType().name().toLowerCase(Locale.ROOT), "must be " + expected);
     }
 }

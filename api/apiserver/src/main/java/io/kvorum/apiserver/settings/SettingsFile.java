@@ -3,8 +3,8 @@ package io.kvorum.apiserver.settings;
 import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.model.OperatorError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ public final class SettingsFile {
      * @throws OperatorError that names the file and each wrong field
      */
     public static <T> T read(Path file, String kind, List<String> versions, Function<Section, T> reader) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         JsonNode root = root(file);
         String version = Tree.text(root, "apiVersion");
         if (!Tree.text(root, "kind").equals(kind) || !versions.contains(version)) {
@@ -37,7 +37,7 @@ public final class SettingsFile {
                             kind,
                             String.join(" or ", versions)));
         }
-        T settings = reader.apply(new Section(root, Place.ROOT, problems));
+        T settings = reader.apply(new Section(root, ValidationPath.ROOT, problems));
         if (problems.count() > 0) {
             throw new OperatorError(file + " is not a valid " + kind + ": "
                     + problems.causes().stream().map(SettingsFile::text).collect(Collectors.joining("; ")));

@@ -120,7 +120,7 @@ public final class WatchResponder {
 
     private static EventStream open(Exchange exchange, EventWriter writer) throws IOException {
         return WebSocket.isAskedFor(exchange.requestHeaders())
-                ? SocketEvents.open(exchange, writer)
+                ? WebSocketEvents.open(exchange, writer)
                 : new ResponseEvents(exchange, writer);
     }
 

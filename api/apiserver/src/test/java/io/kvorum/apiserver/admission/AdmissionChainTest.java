@@ -11,8 +11,8 @@ import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Authorizer;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
-import io.kvorum.apiserver.cluster.HeldObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
@@ -36,7 +36,7 @@ class AdmissionChainTest {
     private static final Caller ADMIN = new Caller("admin", "", List.of("system:masters"), Map.of());
     private static final Caller NODE = new Caller("system:node:h1", "", List.of("system:nodes"), Map.of());
 
-    private final HeldObjects objects = new HeldObjects();
+    private final FakeClusterObjects objects = new FakeClusterObjects();
     private Admission chain = chain(AdmissionSettings.STANDARD);
 
     private Admission chain(AdmissionSettings settings) {
@@ -74,7 +74,7 @@ class AdmissionChainTest {
 
     @Test
     void newLoopbackEndpointIsInvalid() {
-        ObjectNode slice = HeldObjects.json(
+        ObjectNode slice = FakeClusterObjects.json(
                 "{'metadata':{'name':'s','namespace':'web'},'endpoints':[{'addresses':['127.0.0.1']}]}");
 
         chain.admit(request(Operation.UPDATE, KnownResources.ENDPOINT_SLICES, "", slice, slice, ADMIN));
@@ -106,20 +106,20 @@ class AdmissionChainTest {
     void nodeUpdatesOnlyTheSizeOfAClaim() {
         String claim =
                 "{'metadata':{'name':'c','namespace':'web'},'status':{'phase':'%s','capacity':{'storage':'%s'}}}";
-        ObjectNode old = HeldObjects.json(claim.formatted("Bound", "1Gi"));
+        ObjectNode old = FakeClusterObjects.json(claim.formatted("Bound", "1Gi"));
 
         chain.admit(request(
                 Operation.UPDATE,
                 KnownResources.VOLUME_CLAIMS,
                 "status",
-                HeldObjects.json(claim.formatted("Bound", "2Gi")),
+                FakeClusterObjects.json(claim.formatted("Bound", "2Gi")),
                 old,
                 NODE));
         assertThatThrownBy(() -> chain.admit(request(
                         Operation.UPDATE,
                         KnownResources.VOLUME_CLAIMS,
                         "status",
-                        HeldObjects.json(claim.formatted("Lost", "1Gi")),
+                        FakeClusterObjects.json(claim.formatted("Lost", "1Gi")),
                         old,
                         NODE)))
                 .hasMessageContaining("is not allowed to update fields other than status.quantity");
@@ -129,20 +129,20 @@ class AdmissionChainTest {
     void aNodeCannotNameTheClaimsOfDevicesThatItMayRead() {
         String pod = "{'metadata':{'name':'p','namespace':'web'},'spec':{'nodeName':'h1'},"
                 + "'status':{'phase':'%s','resourceClaimStatuses':[{'name':'gpu','resourceClaimName':'%s'}]}}";
-        ObjectNode old = HeldObjects.json(pod.formatted("Pending", "own"));
+        ObjectNode old = FakeClusterObjects.json(pod.formatted("Pending", "own"));
 
         chain.admit(request(
                 Operation.UPDATE,
                 KnownResources.PODS,
                 "status",
-                HeldObjects.json(pod.formatted("Running", "own")),
+                FakeClusterObjects.json(pod.formatted("Running", "own")),
                 old,
                 NODE));
         assertThatThrownBy(() -> chain.admit(request(
                         Operation.UPDATE,
                         KnownResources.PODS,
                         "status",
-                        HeldObjects.json(pod.formatted("Running", "others")),
+                        FakeClusterObjects.json(pod.formatted("Running", "others")),
                         old,
                         NODE)))
                 .hasMessageContaining("cannot update resource claim statuses");
@@ -153,7 +153,7 @@ class AdmissionChainTest {
         objects.put(
                 KnownResources.NODES,
                 "{'metadata':{'name':'h1','labels':{'topology.kubernetes.io/zone':'cellar','disk':'ssd'}}}");
-        ObjectNode binding = HeldObjects.json("{'metadata':{'name':'p'},'target':{'kind':'Node','name':'h1'}}");
+        ObjectNode binding = FakeClusterObjects.json("{'metadata':{'name':'p'},'target':{'kind':'Node','name':'h1'}}");
 
         chain.admit(request(Operation.CREATE, KnownResources.PODS, "binding", binding, null, ADMIN));
 
@@ -193,7 +193,7 @@ class AdmissionChainTest {
         String tooLarge = ",'resources':{'limits':{'memory':'2Gi'}}";
         assertThatThrownBy(() -> admitPod(tooLarge, ""))
                 .hasMessageContaining("maximum memory usage per Container is 1Gi, but limit is 2Gi");
-        ObjectNode resized = HeldObjects.json(
+        ObjectNode resized = FakeClusterObjects.json(
                 "{'metadata':{'name':'p'},'spec':{'containers':[{'name':'c','image':'i'%s}]}}".formatted(tooLarge));
         assertThatThrownBy(() ->
                         chain.admit(request(Operation.UPDATE, KnownResources.PODS, "resize", resized, pod, ADMIN)))
@@ -242,19 +242,19 @@ class AdmissionChainTest {
                         + "'max':{'storage':'2Gi'}}]}}");
         String claim =
                 "{'metadata':{'name':'p','labels':{'a':'%s'}},'spec':{'resources':{'requests':{'storage':'%s'}}}}";
-        ObjectNode old = HeldObjects.json(claim.formatted("1", "3Gi"));
+        ObjectNode old = FakeClusterObjects.json(claim.formatted("1", "3Gi"));
         chain.admit(request(
                 Operation.UPDATE,
                 KnownResources.VOLUME_CLAIMS,
                 "",
-                HeldObjects.json(claim.formatted("2", "3Gi")),
+                FakeClusterObjects.json(claim.formatted("2", "3Gi")),
                 old,
                 ADMIN));
         assertThatThrownBy(() -> chain.admit(request(
                         Operation.UPDATE,
                         KnownResources.VOLUME_CLAIMS,
                         "",
-                        HeldObjects.json(claim.formatted("1", "4Gi")),
+                        FakeClusterObjects.json(claim.formatted("1", "4Gi")),
                         old,
                         ADMIN)))
                 .hasMessageEndingWith("maximum storage usage per PersistentVolumeClaim is 2Gi, but request is 4Gi");
@@ -282,7 +282,7 @@ class AdmissionChainTest {
                       runtimeClasses: []
                       namespaces: [kube-system, spared]
                 """);
-        chain = chain(new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.read(file), false));
+        chain = chain(new AdmissionSettings(NodeTolerationDefaults.STANDARD, PodSecuritySettings.read(file), false));
         assertThatThrownBy(() -> admitPod("", "")).hasMessageContaining("violates PodSecurity \"restricted:latest\"");
         objects.put(
                 KnownResources.NAMESPACES,
@@ -290,7 +290,7 @@ class AdmissionChainTest {
         admitPod("", "");
         assertThatThrownBy(() -> admitPod("", ",'hostNetwork':true")).hasMessageContaining("baseline:latest");
         Files.writeString(file, Files.readString(file).replace("spared", "web"));
-        chain = chain(new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.read(file), false));
+        chain = chain(new AdmissionSettings(NodeTolerationDefaults.STANDARD, PodSecuritySettings.read(file), false));
         admitPod("", ",'hostNetwork':true");
         Files.writeString(file, Files.readString(file).replace("enforce: \"restricted", "enforce: \"strict"));
         assertThatThrownBy(() -> PodSecuritySettings.read(file))
@@ -315,7 +315,7 @@ class AdmissionChainTest {
                 KnownResources.NAMESPACES,
                 "{'metadata':{'name':'web','labels':{'pod-security.kubernetes.io/enforce':'baseline'}}}");
         ObjectNode pod = admitPod("", "");
-        ObjectNode debugged = HeldObjects.json("""
+        ObjectNode debugged = FakeClusterObjects.json("""
             {'metadata':{'name':'p'},'spec':{'containers':[{'name':'c','image':'i'}],
              'ephemeralContainers':[{'name':'d','image':'i','securityContext':{'privileged':true}}]}}\
             """);
@@ -328,7 +328,7 @@ class AdmissionChainTest {
     }
 
     private List<String> warnings(GroupVersionResource resource, String json) {
-        AdmissionRequest request = request(Operation.CREATE, resource, "", HeldObjects.json(json), null, ADMIN);
+        AdmissionRequest request = request(Operation.CREATE, resource, "", FakeClusterObjects.json(json), null, ADMIN);
         chain.check(request);
         return request.context().warnings();
     }
@@ -365,7 +365,7 @@ class AdmissionChainTest {
     void approvalRequiresPermissionForTheSigner() {
         GroupVersionResource requests =
                 new GroupVersionResource("certificates.k8s.io", "v1", "certificatesigningrequests");
-        ObjectNode asked = HeldObjects.json("{'metadata':{'name':'r'},'spec':{'signerName':'example.com/a'}}");
+        ObjectNode asked = FakeClusterObjects.json("{'metadata':{'name':'r'},'spec':{'signerName':'example.com/a'}}");
         Caller bob = new Caller("bob", "", List.of(), Map.of());
 
         assertThatThrownBy(() ->
@@ -377,7 +377,7 @@ class AdmissionChainTest {
     @Test
     void thereIsOneDefaultPriority() {
         objects.put(KnownResources.PRIORITY_CLASSES, "{'metadata':{'name':'a'},'value':1,'globalDefault':true}");
-        ObjectNode other = HeldObjects.json("{'metadata':{'name':'b'},'value':2,'globalDefault':true}");
+        ObjectNode other = FakeClusterObjects.json("{'metadata':{'name':'b'},'value':2,'globalDefault':true}");
 
         assertThatThrownBy(() -> admit(Operation.CREATE, KnownResources.PRIORITY_CLASSES, other, null, ADMIN))
                 .hasMessageContaining("PriorityClass a is already marked as default");
@@ -389,11 +389,11 @@ class AdmissionChainTest {
                 + "{'storageclass.kubernetes.io/is-default-class':'true'}}}";
         objects.put(KnownResources.STORAGE_CLASSES, format.formatted("old", "2026-01-01T00:00:00Z"))
                 .put(KnownResources.STORAGE_CLASSES, format.formatted("new", "2026-02-01T00:00:00Z"));
-        ObjectNode claim = HeldObjects.json("{'metadata':{'name':'c'},'spec':{}}");
+        ObjectNode claim = FakeClusterObjects.json("{'metadata':{'name':'c'},'spec':{}}");
         admit(Operation.CREATE, KnownResources.VOLUME_CLAIMS, claim, null, ADMIN);
         assertThat(claim.at("/spec/storageClassName").asString()).isEqualTo("new");
         assertThat(claim.at("/metadata/finalizers/0").asString()).isEqualTo("kubernetes.io/pvc-protection");
-        ObjectNode none = HeldObjects.json("{'metadata':{'name':'c'},'spec':{'storageClassName':''}}");
+        ObjectNode none = FakeClusterObjects.json("{'metadata':{'name':'c'},'spec':{'storageClassName':''}}");
         admit(Operation.CREATE, KnownResources.VOLUME_CLAIMS, none, null, ADMIN);
         assertThat(none.at("/spec/storageClassName").asString()).isEmpty();
     }
@@ -411,8 +411,8 @@ class AdmissionChainTest {
                 "{'metadata':{'name':'disk'},'allowVolumeExpansion':%s}".formatted(isAllowed));
         String claim = "{'metadata':{'name':'c','namespace':'web'},'spec':{'storageClassName':'disk',"
                 + "'resources':{'requests':{'storage':'%s'}}},'status':{'phase':'%s'}}";
-        ObjectNode before = HeldObjects.json(claim.formatted("2Gi", phase));
-        ObjectNode after = HeldObjects.json(claim.formatted(size, phase));
+        ObjectNode before = FakeClusterObjects.json(claim.formatted("2Gi", phase));
+        ObjectNode after = FakeClusterObjects.json(claim.formatted(size, phase));
 
         ThrowingCallable update = () -> admit(Operation.UPDATE, KnownResources.VOLUME_CLAIMS, after, before, ADMIN);
 
@@ -434,7 +434,7 @@ class AdmissionChainTest {
     @ParameterizedTest
     @ValueSource(strings = {"default", "kube-system", "kube-public"})
     void someNamespacesStay(String name) {
-        ObjectNode namespace = HeldObjects.json("{'metadata':{'name':'%s'}}".formatted(name));
+        ObjectNode namespace = FakeClusterObjects.json("{'metadata':{'name':'%s'}}".formatted(name));
         assertThatThrownBy(() -> admit(Operation.DELETE, KnownResources.NAMESPACES, null, namespace, ADMIN))
                 .hasMessageContaining("this namespace may not be deleted");
     }
@@ -448,8 +448,8 @@ class AdmissionChainTest {
                 "{'metadata':{'name':'h1'},'spec':{'taints':[{'key':'a','effect':'NoSchedule'}]}}"
             })
     void aNodeCannotBecomeSomethingElse(String changed) {
-        ObjectNode next = HeldObjects.json(changed);
-        ObjectNode old = HeldObjects.json("{'metadata':{'name':'%s'},'spec':{}}".formatted(Fields.name(next)));
+        ObjectNode next = FakeClusterObjects.json(changed);
+        ObjectNode old = FakeClusterObjects.json("{'metadata':{'name':'%s'},'spec':{}}".formatted(Fields.name(next)));
         assertThatThrownBy(() -> admit(Operation.UPDATE, KnownResources.NODES, next, old, NODE))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("forbidden");
@@ -457,15 +457,15 @@ class AdmissionChainTest {
 
     @Test
     void aNodeLabelsItselfAsKubeletsDo() {
-        ObjectNode old = HeldObjects.json("{'metadata':{'name':'h1'},'spec':{}}");
-        ObjectNode next = HeldObjects.json(
+        ObjectNode old = FakeClusterObjects.json("{'metadata':{'name':'h1'},'spec':{}}");
+        ObjectNode next = FakeClusterObjects.json(
                 "{'metadata':{'name':'h1','labels':{'kubernetes.io/hostname':'h1','color':'red'}},'spec':{}}");
         admit(Operation.UPDATE, KnownResources.NODES, next, old, NODE);
         assertThat(next.at("/metadata/labels")).hasSize(2);
     }
 
     private void requestToken(String bond) {
-        ObjectNode wanted = HeldObjects.json("{'metadata':{'name':'default'},'spec':{%s}}".formatted(bond));
+        ObjectNode wanted = FakeClusterObjects.json("{'metadata':{'name':'default'},'spec':{%s}}".formatted(bond));
         chain.admit(request(Operation.CREATE, KnownResources.SERVICE_ACCOUNTS, "token", wanted, null, NODE));
     }
 
@@ -484,7 +484,7 @@ class AdmissionChainTest {
 
     private ObjectNode admitPod(String container, String spec) {
         ObjectNode pod =
-                HeldObjects.json("{'metadata':{'name':'p'},'spec':{'containers':[{'name':'c','image':'i'%s}]%s}}"
+                FakeClusterObjects.json("{'metadata':{'name':'p'},'spec':{'containers':[{'name':'c','image':'i'%s}]%s}}"
                         .formatted(container, spec));
         admit(Operation.CREATE, KnownResources.PODS, pod, null, ADMIN);
         return pod;
@@ -522,7 +522,7 @@ class AdmissionChainTest {
 
     @Test
     void aPluginCanWarnAndLeaveNotesWhileItChangesOrChecks() {
-        Plugin talking = new Plugin() {
+        AdmissionPlugin talking = new AdmissionPlugin() {
             @Override
             public void change(AdmissionRequest request) {
                 request.context().warn("changed");
@@ -533,8 +533,8 @@ class AdmissionChainTest {
                 request.context().note("policy.example.com/decision", "allow");
             }
         };
-        AdmissionRequest request =
-                request(Operation.CREATE, KnownResources.PODS, "", HeldObjects.json("{'metadata':{}}"), null, ADMIN);
+        AdmissionRequest request = request(
+                Operation.CREATE, KnownResources.PODS, "", FakeClusterObjects.json("{'metadata':{}}"), null, ADMIN);
 
         new AdmissionChain(List.of(talking)).admit(request);
 

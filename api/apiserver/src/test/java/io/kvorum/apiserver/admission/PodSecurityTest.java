@@ -7,7 +7,7 @@ import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
 import java.util.Map;
@@ -18,16 +18,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
 class PodSecurityTest {
-    private final HeldObjects objects = new HeldObjects();
+    private final FakeClusterObjects objects = new FakeClusterObjects();
     private final PodSecurity plugin = new PodSecurity(objects, PodSecuritySettings.NONE);
 
     private static ObjectNode namespace(String labels) {
-        return HeldObjects.json("{'metadata':{'name':'web','labels':{%s}}}"
+        return FakeClusterObjects.json("{'metadata':{'name':'web','labels':{%s}}}"
                 .formatted(labels.replace("psa/", "pod-security.kubernetes.io/")));
     }
 
     private static ObjectNode pod(String name, String spec) {
-        return HeldObjects.json("{'metadata':{'name':'%s','namespace':'web'},'spec':{%s}}".formatted(name, spec));
+        return FakeClusterObjects.json(
+                "{'metadata':{'name':'%s','namespace':'web'},'spec':{%s}}".formatted(name, spec));
     }
 
     private AdmissionRequest check(GroupVersionResource resource, ObjectNode object, @Nullable ObjectNode old) {

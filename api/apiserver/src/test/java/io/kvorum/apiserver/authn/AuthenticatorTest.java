@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.authn.AuthenticationConfig.ServiceAccounts;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.apiserver.authz.ImpersonationRights;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.authz.ImpersonationAuthorizer;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
-import io.kvorum.pki.AnyServerTrust;
 import io.kvorum.pki.CertificateAuthority;
+import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.token.ServiceAccountTokens;
 import io.kvorum.pki.token.TokenClaims.ObjectIdentity;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ class AuthenticatorTest {
         ServiceAccountTokens tokens = new ServiceAccountTokens(
                 CertificateAuthority.newKeys(), List.of(), "issuer", InstantSource.system(), () -> "id");
         String token = tokens.issueLegacy("web", new ObjectIdentity("robot", "1"), "robot-token");
-        HeldObjects objects = new HeldObjects()
+        FakeClusterObjects objects = new FakeClusterObjects()
                 .put(KnownResources.SERVICE_ACCOUNTS, "{'metadata':{'name':'robot','namespace':'web','uid':'1'}}")
                 .put(
                         KnownResources.SECRETS,
@@ -32,20 +32,20 @@ class AuthenticatorTest {
                                 .formatted(Base64.getEncoder().encodeToString(token.getBytes(StandardCharsets.UTF_8))));
         try (Authenticator authenticator = new Authenticator(
                 new AuthenticationConfig(
-                        new AnyServerTrust(),
+                        new InsecureTrustManager(),
                         new ServiceAccounts(List.of("api"), true),
                         AnonymousAccess.none(),
                         true,
                         List.of()),
-                new BearerTokens(tokens, objects, InstantSource.system(), _ -> {}),
+                new ServiceAccountAuthenticator(tokens, objects, InstantSource.system(), _ -> {}),
                 objects,
-                new ImpersonationRights(new Authorizer(objects, List.of())),
+                new ImpersonationAuthorizer(new Authorizer(objects, List.of())),
                 InstantSource.system())) {
             assertThat(authenticator.check(token, List.of()))
                     .isInstanceOfSatisfying(
-                            TokenAnswer.Known.class,
+                            TokenResult.Known.class,
                             known -> assertThat(known.audiences()).containsExactly("api"));
-            assertThat(authenticator.check(token, List.of("vault"))).isInstanceOf(TokenAnswer.Refused.class);
+            assertThat(authenticator.check(token, List.of("vault"))).isInstanceOf(TokenResult.Refused.class);
         }
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.apiserver.authz.ImpersonationRights;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.authz.ImpersonationAuthorizer;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.http.Headers;
@@ -23,12 +23,12 @@ class ImpersonationTest {
     private static final Caller AGENT =
             new Caller("agent", "", List.of(), Map.of("authentication.kubernetes.io/node-name", List.of("h1")));
 
-    private final HeldObjects objects = new HeldObjects();
+    private final FakeClusterObjects objects = new FakeClusterObjects();
 
     @AutoClose
     private final Authorizer authorizer = new Authorizer(objects, List.of());
 
-    private final Impersonation impersonation = new Impersonation(new ImpersonationRights(authorizer));
+    private final Impersonation impersonation = new Impersonation(new ImpersonationAuthorizer(authorizer));
 
     @BeforeEach
     void start() {

@@ -3,7 +3,7 @@ package io.kvorum.apiserver.authn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.authn.AuthenticationConfig.ServiceAccounts;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.http.RequestNotes;
 import io.kvorum.pki.CertificateAuthority;
@@ -20,7 +20,7 @@ class TokenRequestsTest {
     @ParameterizedTest
     @CsvSource({"true, P365D", "false, PT3607S"})
     void thatPodsTokensOutliveTheirRenewalCanBeSwitchedOff(boolean extendsTokens, Duration lifetime) {
-        HeldObjects objects = new HeldObjects()
+        FakeClusterObjects objects = new FakeClusterObjects()
                 .put(
                         KnownResources.PODS,
                         "{'metadata':{'name':'p','namespace':'web','uid':'1'},'spec':{'serviceAccountName':'robot'}}");
@@ -32,8 +32,9 @@ class TokenRequestsTest {
                 InstantSource.system());
 
         ObjectNode answer = requests.issue(
-                HeldObjects.json("{'metadata':{'name':'robot','namespace':'web','uid':'2'}}"),
-                HeldObjects.json("{'spec':{'expirationSeconds':3607,'boundObjectRef':{'kind':'Pod','name':'p'}}}"),
+                FakeClusterObjects.json("{'metadata':{'name':'robot','namespace':'web','uid':'2'}}"),
+                FakeClusterObjects.json(
+                        "{'spec':{'expirationSeconds':3607,'boundObjectRef':{'kind':'Pod','name':'p'}}}"),
                 new RequestNotes());
 
         ObjectNode claims = SignedToken.parse(answer.at("/status/token").asString())

@@ -6,7 +6,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Decision.Refused;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 class AuthorizerTest {
     private static final Caller NODE = caller("system:node:h1", "system:nodes");
 
-    private final HeldObjects objects = new HeldObjects();
+    private final FakeClusterObjects objects = new FakeClusterObjects();
 
     @AutoClose
     private final Authorizer authorizer = new Authorizer(
@@ -217,7 +217,7 @@ class AuthorizerTest {
                 "{'requirements':[{'key':'spec.nodeName','operator':'NotIn','values':['h1']}]} | false"
             })
     void anAccessReviewHeedsTheFieldSelector(String selector, boolean is) {
-        ObjectNode review = HeldObjects.json("""
+        ObjectNode review = FakeClusterObjects.json("""
             {'spec':{'user':'system:node:h1','groups':['system:nodes'],'resourceAttributes':
              {'verb':'list','resource':'pods','fieldSelector':%s}}}\
             """.formatted(selector));

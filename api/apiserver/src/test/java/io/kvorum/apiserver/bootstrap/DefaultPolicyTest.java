@@ -6,8 +6,8 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Authorizer;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
-import io.kvorum.apiserver.cluster.HeldObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +60,7 @@ class DefaultPolicyTest {
             String name,
             boolean is) {
         Caller caller = new Caller(user, "", List.of("system:authenticated"), Map.of());
-        assertThat(authorizer(new HeldObjects())
+        assertThat(authorizer(new FakeClusterObjects())
                         .decide(caller, new ToResource(verb, group, resource, sub, namespace, name))
                         .isAllowed())
                 .isEqualTo(is);
@@ -68,7 +68,7 @@ class DefaultPolicyTest {
 
     @Test
     void adminEditAndViewAreAggregated() {
-        HeldObjects objects = new HeldObjects();
+        FakeClusterObjects objects = new FakeClusterObjects();
         for (String role : List.of("admin", "edit", "view")) {
             objects.put(KnownResources.ROLE_BINDINGS, """
                     {'metadata':{'name':'%s','namespace':'web'},'roleRef':{'kind':'ClusterRole','name':'%s'},
@@ -92,7 +92,7 @@ class DefaultPolicyTest {
     @Test
     void allUsersCanReadDiscovery() {
         Caller caller = new Caller("x", "", List.of("system:authenticated"), Map.of());
-        Authorizer authorizer = authorizer(new HeldObjects());
+        Authorizer authorizer = authorizer(new FakeClusterObjects());
         assertThat(authorizer.decide(caller, new ToPath("get", "/apis/apps/v1")).isAllowed())
                 .isTrue();
         assertThat(authorizer.decide(caller, new ToPath("get", "/metrics")).isAllowed())
@@ -105,10 +105,10 @@ class DefaultPolicyTest {
 
     @Test
     void removedRulesAreRestoredAndAddedRulesStay() {
-        ObjectNode wanted = HeldObjects.json("""
+        ObjectNode wanted = FakeClusterObjects.json("""
                 {'metadata':{'name':'r','labels':{'a':'b'},'annotations':{}},
                  'rules':[{'verbs':['get','list'],'apiGroups':[''],'resources':['pods']}]}""");
-        ObjectNode current = HeldObjects.json("""
+        ObjectNode current = FakeClusterObjects.json("""
                 {'metadata':{'name':'r'},'rules':[{'verbs':['get'],'apiGroups':['','x'],'resources':['pods','nodes']}]}""");
         ObjectNode merged = DefaultPolicy.reconciled(current, wanted);
         assertThat(merged.path("rules")).hasSize(2);
@@ -119,9 +119,9 @@ class DefaultPolicyTest {
 
     @Test
     void anObjectMarkedAsLeftAloneIsLeftAlone() {
-        ObjectNode wanted =
-                HeldObjects.json("{'metadata':{'name':'r'},'rules':[{'verbs':['get'],'nonResourceURLs':['/']}]}");
-        ObjectNode current = HeldObjects.json(
+        ObjectNode wanted = FakeClusterObjects.json(
+                "{'metadata':{'name':'r'},'rules':[{'verbs':['get'],'nonResourceURLs':['/']}]}");
+        ObjectNode current = FakeClusterObjects.json(
                 "{'metadata':{'name':'r','annotations':{'rbac.authorization.kubernetes.io/autoupdate':'false'}}}");
         assertThat(DefaultPolicy.reconciled(current, wanted)).isEqualTo(current);
     }
@@ -133,7 +133,7 @@ class DefaultPolicyTest {
                 .isAllowed();
     }
 
-    private static Authorizer authorizer(HeldObjects objects) {
+    private static Authorizer authorizer(FakeClusterObjects objects) {
         DefaultPolicy.entries()
                 .forEach(entry -> objects.put(entry.resource(), entry.object().toString()));
         Authorizer authorizer = new Authorizer(objects, DefaultPolicy.nodeRules());

@@ -1,11 +1,11 @@
 package io.kvorum.apiserver.bootstrap;
 
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.testing.ForwardingStore;
@@ -32,7 +32,7 @@ final class QuorumSwitch extends ForwardingStore {
     }
 
     @Override
-    public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+    public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
         if (consistency == Consistency.LINEARIZABLE) {
             need();
         }
@@ -40,7 +40,7 @@ final class QuorumSwitch extends ForwardingStore {
     }
 
     @Override
-    public Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
+    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
         need();
         return super.txn(txn, fence);
     }

@@ -32,10 +32,10 @@ class RequestBoundsTest {
     }
 
     private static boolean interruptedBy(Duration limit, RequestInfo request, String url) throws Exception {
-        TimeLimit timeLimit = new TimeLimit(limit);
+        RequestTimeout timeLimit = new RequestTimeout(limit);
         Endpoint endpoint = exchange -> {
             boolean isTimedOut;
-            try (TimeLimit.Running running = timeLimit.start(request, exchange)) {
+            try (RequestTimeout.Running running = timeLimit.start(request, exchange)) {
                 isTimedOut = waits() && running.isTimedOut();
             }
             Thread.interrupted();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.proxy.ServiceBackends;
 import io.kvorum.apiserver.webhook.WebhookAddress.AtUrl;
@@ -30,17 +30,17 @@ class WebhookCallsTest {
     private static final ObjectNode QUESTION = Tree.object().put("how", "are you");
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private final HeldObjects objects = new HeldObjects()
+    private final FakeClusterObjects objects = new FakeClusterObjects()
             .put(
                     KnownResources.SERVICES,
                     "{'metadata':{'name':'hook','namespace':'web'},'spec':{'ports':[{'port':443,'targetPort':9443}]}}");
     private final ServiceBackends services = new ServiceBackends(objects, new Random(1));
     private final WebhookCalls calls = new WebhookCalls(services, new Random(1));
-    private WebhookProgram program;
+    private FakeWebhookServer program;
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        program = new WebhookProgram(folder, List.of("hook.web.svc"), question -> question);
+        program = new FakeWebhookServer(folder, List.of("hook.web.svc"), question -> question);
         services.start();
     }
 
@@ -77,7 +77,7 @@ class WebhookCallsTest {
 
     @Test
     void certificateForAnotherNameIsNotTrusted(@TempDir Path folder) {
-        try (var other = new WebhookProgram(folder, List.of("other.web.svc"), question -> question)) {
+        try (var other = new FakeWebhookServer(folder, List.of("other.web.svc"), question -> question)) {
             runBehindTheService(other.port());
             assertThatThrownBy(() -> calls.ask(service(other.authorities()), QUESTION, SOON))
                     .isInstanceOf(WebhookFailure.class)
@@ -88,7 +88,7 @@ class WebhookCallsTest {
 
     @Test
     void caOutsideTheBundleIsNotTrusted(@TempDir Path folder) {
-        try (var other = new WebhookProgram(folder, List.of("hook.web.svc"), question -> question)) {
+        try (var other = new FakeWebhookServer(folder, List.of("hook.web.svc"), question -> question)) {
             runBehindTheService(program.port());
             assertThatThrownBy(() -> calls.ask(service(other.authorities()), QUESTION, SOON))
                     .isInstanceOf(WebhookFailure.class)
@@ -150,7 +150,7 @@ class WebhookCallsTest {
 
     @Test
     void urlIsCalledByItsHostNameAndMustReturnJson(@TempDir Path folder) {
-        try (var local = new WebhookProgram(folder, List.of("127.0.0.1"), question -> Tree.array())) {
+        try (var local = new FakeWebhookServer(folder, List.of("127.0.0.1"), question -> Tree.array())) {
             var address = new WebhookAddress(
                     new AtUrl("https://127.0.0.1:%d/check".formatted(local.port())), local.authorities());
             assertThatThrownBy(() -> calls.ask(address, QUESTION, SOON))
@@ -180,7 +180,7 @@ class WebhookCallsTest {
 
     @Test
     void closedConnectionIsRetriedOnANewOne(@TempDir Path folder) {
-        try (var first = new WebhookProgram(folder, List.of("hook.web.svc"), question -> question)) {
+        try (var first = new FakeWebhookServer(folder, List.of("hook.web.svc"), question -> question)) {
             runBehindTheService(first.port());
             assertThat(calls.ask(service(first.authorities()), QUESTION, SOON)).isEqualTo(QUESTION);
             first.restart();

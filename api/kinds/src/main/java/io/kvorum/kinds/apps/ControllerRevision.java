@@ -1,12 +1,12 @@
 package io.kvorum.kinds.apps;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.List;
@@ -20,15 +20,15 @@ public final class ControllerRevision implements Kind {
     public KindRules rules() {
         return new KindRules() {
             @Override
-            public void check(ObjectNode object, Problems problems) {
-                problems.notNegative(Place.ROOT, object, "revision");
+            public void check(ObjectNode object, ValidationErrors problems) {
+                problems.notNegative(ValidationPath.ROOT, object, "revision");
             }
 
             @Override
-            public void checkNew(ObjectNode object, Problems problems) {
+            public void checkNew(ObjectNode object, ValidationErrors problems) {
                 if (!Tree.at(object, "data").isObject()) {
                     problems.required(
-                            Place.of("data"),
+                            ValidationPath.of("data"),
                             Tree.has(object, "data") ? "data must be a valid JSON object" : "data is mandatory");
                 }
             }
@@ -46,8 +46,8 @@ public final class ControllerRevision implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 ControllerRevision::cells,
                 Column.named(),
                 Column.text("Controller", "The controller that owns the revision."),

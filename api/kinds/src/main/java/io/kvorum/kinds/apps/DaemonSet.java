@@ -5,8 +5,8 @@ import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Trait;
@@ -80,8 +80,8 @@ public final class DaemonSet implements PodSpecKind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 DaemonSet::cells,
                 Column.named(),
                 PodColumns.DESIRED,

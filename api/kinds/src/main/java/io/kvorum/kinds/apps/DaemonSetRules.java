@@ -1,7 +1,7 @@
 package io.kvorum.kinds.apps;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
@@ -25,7 +25,7 @@ final class DaemonSetRules extends WorkloadRules {
     }
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         TemplateRules.selector(spec);
         notEmpty(spec.get("selector"), "DaemonSet");

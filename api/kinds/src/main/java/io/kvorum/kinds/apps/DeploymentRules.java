@@ -1,7 +1,7 @@
 package io.kvorum.kinds.apps;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,7 +15,7 @@ final class DeploymentRules extends WorkloadRules {
     }
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         selectorAndTemplate(spec, spec.get("template"), "Deployment");
         strategy(spec.get("strategy"));

@@ -4,7 +4,7 @@ import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Trait;
@@ -49,7 +49,7 @@ public final class ReplicationController implements PodSpecKind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return new ReplicaSet().columns();
     }
 

@@ -2,7 +2,7 @@ package io.kvorum.kinds.apps;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
@@ -14,7 +14,7 @@ final class ReplicationControllerRules extends WorkloadRules {
     }
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("replicas").notNegative();
         spec.get("minReadySeconds").notNegative();
@@ -34,5 +34,5 @@ final class ReplicationControllerRules extends WorkloadRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {}
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {}
 }

@@ -3,8 +3,8 @@ package io.kvorum.kinds.apps;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
 import io.kvorum.kinds.pod.volume.ClaimSpecRules;
@@ -35,7 +35,7 @@ final class StatefulSetRules extends WorkloadRules {
     }
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("replicas").notNegative();
         spec.get("minReadySeconds").notNegative();
@@ -55,7 +55,7 @@ final class StatefulSetRules extends WorkloadRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("serviceName").checkUnlessEmpty(Names::dns1123Label);
         spec.get("volumeClaimTemplates").items().forEach(claim -> ClaimSpecRules.check(claim.get("spec")));
@@ -103,10 +103,10 @@ final class StatefulSetRules extends WorkloadRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         if (!immutablePart(object).equals(immutablePart(before))) {
             problems.forbidden(
-                    Place.of("spec"),
+                    ValidationPath.of("spec"),
                     "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
                             + " 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and"
                             + " 'minReadySeconds' are forbidden");
@@ -122,7 +122,7 @@ final class StatefulSetRules extends WorkloadRules {
     @Override
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
         PodWarnings.template(object, before, warnings, "spec", "template");
-        Field spec = Field.root(object, new Problems()).get("spec");
+        Field spec = Field.root(object, new ValidationErrors()).get("spec");
         spec.get("volumeClaimTemplates")
                 .items()
                 .forEach(claim -> VolumeWarnings.claim(claim.get("spec").reportedAt(claim), warnings));

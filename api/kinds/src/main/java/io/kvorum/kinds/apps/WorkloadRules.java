@@ -3,7 +3,7 @@ package io.kvorum.kinds.apps;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
@@ -49,12 +49,12 @@ abstract class WorkloadRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field.root(object, problems).get("spec", "selector").unchanged(Tree.at(before, "spec", "selector"));
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         status.get("observedGeneration").notNegative();
         counts.forEach(count -> status.get(count).notNegative());
@@ -75,7 +75,7 @@ abstract class WorkloadRules implements KindRules {
     }
 
     @Override
-    public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field count = Field.root(object, problems).get("status", "collisionCount");
         JsonNode old = Tree.at(before, "status", "collisionCount");
         if (!old.isMissingNode() && (!count.isPresent() || count.number() < Tree.number(old))) {

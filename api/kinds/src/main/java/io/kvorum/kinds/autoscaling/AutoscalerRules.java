@@ -3,7 +3,7 @@ package io.kvorum.kinds.autoscaling;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.ResourceRules;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,7 +18,7 @@ final class AutoscalerRules implements KindRules {
     private static final int MAX_PERIOD_SECONDS = 1800;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(
                         AutoscalerConversion.isV1(object) ? new AutoscalerConversion().stored(object) : object,
                         problems)
@@ -49,7 +49,7 @@ final class AutoscalerRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         status.get("currentReplicas").notNegative();
         status.get("desiredReplicas").notNegative();
@@ -158,7 +158,7 @@ final class AutoscalerRules implements KindRules {
             atMost(policy.get("periodSeconds"), MAX_PERIOD_SECONDS);
         }
         if (rules.get("tolerance").text().startsWith("-")) {
-            rules.get("tolerance").invalid(Problems.NOT_NEGATIVE);
+            rules.get("tolerance").invalid(ValidationErrors.NOT_NEGATIVE);
         }
     }
 

@@ -3,8 +3,8 @@ package io.kvorum.kinds.autoscaling;
 import static io.kvorum.apimachinery.table.Row.UNKNOWN;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The table columns of HorizontalPodAutoscalers, v1 and v2. */
 final class AutoscalerTable {
-    static final Layout LAYOUT = Layout.of(
+    static final TableLayout LAYOUT = TableLayout.of(
             AutoscalerTable::cells,
             Column.named(),
             Column.text("Reference", "The scale target."),

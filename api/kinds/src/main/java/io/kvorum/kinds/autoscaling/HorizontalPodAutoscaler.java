@@ -4,7 +4,7 @@ import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.validation.KindRules;
@@ -91,7 +91,7 @@ public final class HorizontalPodAutoscaler implements Kind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return AutoscalerTable.LAYOUT;
     }
 

@@ -5,8 +5,8 @@ import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Trait;
@@ -55,8 +55,8 @@ public final class CronJob implements PodSpecKind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 CronJob::cells,
                 Column.named(),
                 Column.text("Schedule", "The schedule in cron format."),

@@ -3,8 +3,8 @@ package io.kvorum.kinds.batch;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.model.CronExpression;
 import java.time.ZoneId;
 import java.util.List;
@@ -15,13 +15,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates CronJobs. Stateless. */
 final class CronJobRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
+    private static final ValidationPath SPEC = ValidationPath.of("spec");
 
     /** IANA zone names that Java does not list. */
     private static final Set<String> SHORT_ZONES = Set.of("EST", "HST", "MST", "ROC");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         JsonNode spec = Tree.at(object, "spec");
         schedule(Tree.text(spec, "schedule"), problems);
         zone(spec, problems);
@@ -43,8 +43,8 @@ final class CronJobRules implements KindRules {
         JobRules.warn(object, before, warnings, "spec.jobTemplate.spec");
     }
 
-    private static void schedule(String schedule, Problems problems) {
-        Place at = SPEC.field("schedule");
+    private static void schedule(String schedule, ValidationErrors problems) {
+        ValidationPath at = SPEC.field("schedule");
         if (schedule.isEmpty()) {
             problems.required(at);
         } else if (schedule.contains("TZ")) {
@@ -54,12 +54,12 @@ final class CronJobRules implements KindRules {
         }
     }
 
-    private static void zone(JsonNode spec, Problems problems) {
+    private static void zone(JsonNode spec, ValidationErrors problems) {
         if (!Tree.has(spec, "timeZone")) {
             return;
         }
         String zone = Tree.text(spec, "timeZone");
-        Place at = SPEC.field("timeZone");
+        ValidationPath at = SPEC.field("timeZone");
         if (zone.isEmpty()) {
             problems.invalid(at, zone, "timeZone must be nil or non-empty string");
         } else if (zone.equalsIgnoreCase("Local")) {

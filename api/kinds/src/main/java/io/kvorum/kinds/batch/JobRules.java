@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
@@ -27,7 +27,7 @@ final class JobRules implements KindRules {
             "selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "successPolicy", "managedBy");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field job = Field.root(object, problems);
         Field spec = job.get("spec");
         spec(spec);
@@ -40,7 +40,7 @@ final class JobRules implements KindRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field job = Field.root(object, problems);
         long completions = job.get("spec", "completions").number();
         if (job.get("spec", "completionMode").is("Indexed") && completions > 0) {
@@ -78,7 +78,7 @@ final class JobRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         JsonNode old = Tree.at(before, "spec");
         Field completions = spec.get("completions");
@@ -112,12 +112,12 @@ final class JobRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         JobStatusRules.check(Field.root(object, problems));
     }
 
     @Override
-    public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         JobStatusRules.checkChange(Field.root(object, problems), Tree.at(before, "status"));
     }
 

@@ -31,7 +31,7 @@ import io.kvorum.kinds.core.node.Node;
 import io.kvorum.kinds.core.volume.PersistentVolume;
 import io.kvorum.kinds.core.volume.PersistentVolumeClaim;
 import io.kvorum.kinds.discovery.EndpointSlice;
-import io.kvorum.kinds.events.GroupedEvent;
+import io.kvorum.kinds.events.EventsV1Event;
 import io.kvorum.kinds.extension.AdmissionPolicy;
 import io.kvorum.kinds.extension.AdmissionPolicyBinding;
 import io.kvorum.kinds.extension.ApiService;
@@ -117,7 +117,7 @@ public final class BuiltInKinds {
             case "priorityclasses.scheduling.k8s.io" -> new PriorityClass();
             case "runtimeclasses.node.k8s.io" -> new RuntimeClass();
             case "leases.coordination.k8s.io" -> new Lease();
-            case "events.events.k8s.io" -> new GroupedEvent();
+            case "events.events.k8s.io" -> new EventsV1Event();
             case "certificatesigningrequests.certificates.k8s.io" -> new CertificateSigningRequest();
             case "deviceclasses.resource.k8s.io" -> new DeviceClass();
             case "resourceclaims.resource.k8s.io" -> new ResourceClaim();

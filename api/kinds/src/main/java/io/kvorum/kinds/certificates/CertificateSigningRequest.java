@@ -5,12 +5,12 @@ import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.HumanDuration;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.time.Duration;
@@ -55,13 +55,13 @@ public final class CertificateSigningRequest implements Kind {
     /** Only the approval subresource can add or remove a decision; changes to an existing one are ignored. */
     @Override
     public void prepareStatus(ObjectNode next, ObjectNode old) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         for (String type : DECISIONS) {
             Optional<ObjectNode> stored = condition(old, type);
             Optional<ObjectNode> given = condition(next, type);
             if (stored.isPresent() != given.isPresent()) {
                 problems.forbidden(
-                        Place.of("status", "conditions"),
+                        ValidationPath.of("status", "conditions"),
                         "updates may not %s a condition of type \"%s\""
                                 .formatted(given.isPresent() ? "add" : "remove", type));
             } else if (given.isPresent()) {
@@ -100,8 +100,8 @@ public final class CertificateSigningRequest implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 CertificateSigningRequest::cells,
                 Column.named(),
                 Column.age(),

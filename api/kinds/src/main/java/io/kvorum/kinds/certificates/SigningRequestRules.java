@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.HashSet;
@@ -49,10 +49,10 @@ final class SigningRequestRules implements KindRules {
             "timestamping");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {}
+    public void check(ObjectNode object, ValidationErrors problems) {}
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         Pkcs10.problem(decoded(spec.get("request"))).ifPresent(spec.get("request")::invalid);
         spec.get("usages").require();
@@ -104,7 +104,7 @@ final class SigningRequestRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         Set<String> seen = new HashSet<>();
         for (Field condition : status.get("conditions").items()) {
@@ -149,7 +149,7 @@ final class SigningRequestRules implements KindRules {
     }
 
     @Override
-    public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         for (String type : FINAL_CONDITIONS) {
             if (CertificateSigningRequest.condition(before, type).isPresent()

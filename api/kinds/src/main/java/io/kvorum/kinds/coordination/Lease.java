@@ -1,11 +1,11 @@
 package io.kvorum.kinds.coordination;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.List;
@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The Lease kind. */
 public final class Lease implements Kind {
-    private static final Place SPEC = Place.of("spec");
+    private static final ValidationPath SPEC = ValidationPath.of("spec");
 
     @Override
     public KindRules rules() {
@@ -47,8 +47,8 @@ public final class Lease implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .text(Tree.text(row.object(), "spec", "holderIdentity"))
                         .age(),
@@ -57,7 +57,7 @@ public final class Lease implements Kind {
                 Column.age());
     }
 
-    private static void check(ObjectNode object, Problems problems) {
+    private static void check(ObjectNode object, ValidationErrors problems) {
         JsonNode spec = Tree.at(object, "spec");
         if (Tree.has(spec, "leaseDurationSeconds") && Tree.number(spec, "leaseDurationSeconds") <= 0) {
             problems.invalid(

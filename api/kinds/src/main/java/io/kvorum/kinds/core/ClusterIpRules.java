@@ -2,7 +2,7 @@ package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -86,7 +86,7 @@ final class ClusterIpRules {
     }
 
     private static boolean isValid(JsonNode spec) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         check(Field.root(spec, problems));
         return problems.count() == 0;
     }

@@ -1,8 +1,8 @@
 package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -19,8 +19,8 @@ public final class ComponentStatus implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 ComponentStatus::cells,
                 Column.named(),
                 Column.text("Status", "Healthy, Unhealthy or Unknown."),

@@ -1,7 +1,7 @@
 package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -21,8 +21,8 @@ public final class ConfigMap implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .number(Tree.at(row.object(), "data").size()
                                 + Tree.at(row.object(), "binaryData").size())

@@ -3,8 +3,8 @@ package io.kvorum.kinds.core;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -16,31 +16,33 @@ public final class ConfigMapRules implements KindRules {
     private static final String WHEN_SET = "field is immutable when `immutable` is set";
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         long bytes = 0;
         JsonNode binary = Tree.at(object, "binaryData");
         for (var entry : Tree.textMap(object, "data").entrySet()) {
-            key(Place.of("data"), entry.getKey(), problems);
+            key(ValidationPath.of("data"), entry.getKey(), problems);
             if (binary.has(entry.getKey())) {
                 problems.invalid(
-                        Place.of("data").key(entry.getKey()), entry.getKey(), "duplicate of key present in binaryData");
+                        ValidationPath.of("data").key(entry.getKey()),
+                        entry.getKey(),
+                        "duplicate of key present in binaryData");
             }
             bytes += entry.getValue().getBytes(StandardCharsets.UTF_8).length;
         }
         for (var entry : Tree.textMap(binary).entrySet()) {
-            key(Place.of("binaryData"), entry.getKey(), problems);
+            key(ValidationPath.of("binaryData"), entry.getKey(), problems);
             bytes += decodedLength(entry.getValue());
         }
         size(bytes, problems, "[]");
     }
 
-    public static void key(Place data, String key, Problems problems) {
+    public static void key(ValidationPath data, String key, ValidationErrors problems) {
         problems.invalid(data.key(key), key, Names.configKey(key));
     }
 
-    public static void size(long bytes, Problems problems, String field) {
+    public static void size(long bytes, ValidationErrors problems, String field) {
         if (bytes > MAX_BYTES) {
-            problems.tooLong(new Place(field), MAX_BYTES);
+            problems.tooLong(new ValidationPath(field), MAX_BYTES);
         }
     }
 
@@ -51,20 +53,20 @@ public final class ConfigMapRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         immutable(object, before, List.of("data", "binaryData"), problems);
     }
 
-    public static void immutable(ObjectNode object, ObjectNode before, List<String> fields, Problems problems) {
+    public static void immutable(ObjectNode object, ObjectNode before, List<String> fields, ValidationErrors problems) {
         if (!Tree.flag(before, "immutable")) {
             return;
         }
         if (!Tree.flag(object, "immutable")) {
-            problems.forbidden(Place.of("immutable"), WHEN_SET);
+            problems.forbidden(ValidationPath.of("immutable"), WHEN_SET);
         }
         for (String field : fields) {
             if (!Tree.at(object, field).equals(Tree.at(before, field))) {
-                problems.forbidden(Place.of(field), WHEN_SET);
+                problems.forbidden(ValidationPath.of(field), WHEN_SET);
             }
         }
     }

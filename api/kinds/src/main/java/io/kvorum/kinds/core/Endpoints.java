@@ -6,12 +6,12 @@ import static io.kvorum.apimachinery.tree.Tree.objects;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -59,8 +59,8 @@ public final class Endpoints implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name().text(endpoints(row.object())).age(),
                 Column.named(),
                 Column.text("Endpoints", "The ready addresses and ports."),
@@ -87,7 +87,7 @@ public final class Endpoints implements Kind {
         return Row.few(shown, count, NONE);
     }
 
-    private static void check(ObjectNode object, Problems problems) {
+    private static void check(ObjectNode object, ValidationErrors problems) {
         for (Field subset : Field.root(object, problems).get("subsets").items()) {
             if (subset.get("addresses").isEmpty()
                     && subset.get("notReadyAddresses").isEmpty()) {

@@ -1,7 +1,7 @@
 package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
@@ -129,7 +129,7 @@ public final class Pod implements PodSpecKind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return PodTable.LAYOUT;
     }
 }

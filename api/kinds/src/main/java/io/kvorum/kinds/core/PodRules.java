@@ -3,8 +3,8 @@ package io.kvorum.kinds.core;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.pod.PodAnnotations;
@@ -27,12 +27,12 @@ final class PodRules implements KindRules {
     private static final String EPHEMERAL = "ephemeralContainers";
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         PodSpecRules.pod(Field.root(object, problems));
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field pod = Field.root(object, problems);
         Field spec = pod.get("spec");
         if (!spec.get(EPHEMERAL).isEmpty()) {
@@ -46,7 +46,7 @@ final class PodRules implements KindRules {
 
     /** Admission checks the immutable annotations when the pod is created, and the kubelet reads them at each container start. */
     @Override
-    public void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkMetadataChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field pod = Field.root(object, problems);
         Field annotations = pod.get("metadata", "annotations");
         JsonNode old = Tree.at(before, "metadata", "annotations");
@@ -73,16 +73,16 @@ final class PodRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         PodUpdateRules.check(Field.root(object, problems).get("spec"), Tree.at(before, "spec"));
     }
 
     @Override
-    public void checkPart(String subresource, ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkPart(String subresource, ObjectNode object, ObjectNode before, ValidationErrors problems) {
         switch (subresource) {
             case "ephemeralcontainers" -> {
                 if (Tree.has(object, "metadata", "annotations", PodAnnotations.MIRROR)) {
-                    problems.forbidden(Place.ROOT, "static pods do not support ephemeral containers");
+                    problems.forbidden(ValidationPath.ROOT, "static pods do not support ephemeral containers");
                 }
                 PodUpdateRules.ephemeralContainers(
                         Field.root(object, problems).get("spec", EPHEMERAL), Tree.at(before, "spec", EPHEMERAL));
@@ -93,12 +93,12 @@ final class PodRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         PodStatusRules.check(Field.root(object, problems));
     }
 
     @Override
-    public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         PodStatusRules.checkChange(Field.root(object, problems), before);
     }
 

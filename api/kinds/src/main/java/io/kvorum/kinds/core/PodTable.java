@@ -4,8 +4,8 @@ import static io.kvorum.apimachinery.table.Row.NONE;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The table columns of Pods. {@link PodSummary} computes the status. */
 final class PodTable {
-    static final Layout LAYOUT = Layout.of(
+    static final TableLayout LAYOUT = TableLayout.of(
             PodTable::cells,
             Column.named(),
             Column.text("Ready", "Number of ready containers out of all containers."),

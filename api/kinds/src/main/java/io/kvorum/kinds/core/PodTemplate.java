@@ -1,12 +1,12 @@
 package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodDefaults;
 import io.kvorum.kinds.pod.PodSpecKind;
@@ -28,7 +28,7 @@ public final class PodTemplate implements PodSpecKind {
     public KindRules rules() {
         return new KindRules() {
             @Override
-            public void check(ObjectNode object, Problems problems) {
+            public void check(ObjectNode object, ValidationErrors problems) {
                 TemplateRules.template(Field.root(object, problems).get("template"));
             }
 
@@ -50,8 +50,8 @@ public final class PodTemplate implements PodSpecKind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .containers(Tree.at(row.object(), "template", "spec"))
                         .text(Row.labels(Tree.at(row.object(), "template", "metadata", "labels"))),

@@ -3,7 +3,7 @@ package io.kvorum.kinds.core;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.ResourceRules;
 import io.kvorum.model.Quantity;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class ResourceLists {
     public static void checkQuantity(String resource, Field value) {
         Quantity quantity = quantity(value.value());
         if (quantity.isNegative()) {
-            value.invalid(Problems.NOT_NEGATIVE);
+            value.invalid(ValidationErrors.NOT_NEGATIVE);
         }
         if (quantity.amount().scale() > 0 && (OBJECT_COUNTS.contains(resource) || isExtended(resource))) {
             value.invalid("must be an integer");

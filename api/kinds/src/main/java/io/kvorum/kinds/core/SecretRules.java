@@ -3,8 +3,8 @@ package io.kvorum.kinds.core;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.certificates.TlsKeyPair;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -14,12 +14,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates Secrets. The required keys depend on the type. */
 final class SecretRules implements KindRules {
-    private static final Place DATA = Place.of("data");
+    private static final ValidationPath DATA = ValidationPath.of("data");
     private static final String TLS = "kubernetes.io/tls";
     private static final String ACCOUNT_NAME = "kubernetes.io/service-account.name";
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         long bytes = 0;
         for (var entry : Tree.textMap(object, "data").entrySet()) {
             ConfigMapRules.key(DATA, entry.getKey(), problems);
@@ -29,7 +29,8 @@ final class SecretRules implements KindRules {
         switch (Tree.text(object, "type")) {
             case "kubernetes.io/service-account-token" -> {
                 if (Tree.text(object, "metadata", "annotations", ACCOUNT_NAME).isEmpty()) {
-                    problems.required(Place.of("metadata", "annotations").key(ACCOUNT_NAME));
+                    problems.required(
+                            ValidationPath.of("metadata", "annotations").key(ACCOUNT_NAME));
                 }
             }
             case "kubernetes.io/dockercfg" ->
@@ -60,7 +61,7 @@ final class SecretRules implements KindRules {
         return Base64.getMimeDecoder().decode(base64);
     }
 
-    private static void needs(ObjectNode secret, Problems problems, String... keys) {
+    private static void needs(ObjectNode secret, ValidationErrors problems, String... keys) {
         for (String key : keys) {
             if (!secret.path("data").has(key)) {
                 problems.required(DATA.key(key));
@@ -69,8 +70,8 @@ final class SecretRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        problems.unchanged(Place.of("type"), Tree.at(object, "type"), Tree.at(before, "type"));
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
+        problems.unchanged(ValidationPath.of("type"), Tree.at(object, "type"), Tree.at(before, "type"));
         ConfigMapRules.immutable(object, before, List.of("data"), problems);
     }
 

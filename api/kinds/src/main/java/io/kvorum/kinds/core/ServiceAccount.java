@@ -1,10 +1,10 @@
 package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class ServiceAccount implements Kind {
     public KindRules rules() {
         return new KindRules() {
             @Override
-            public void check(ObjectNode object, Problems problems) {}
+            public void check(ObjectNode object, ValidationErrors problems) {}
 
             @Override
             public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
@@ -54,8 +54,8 @@ public final class ServiceAccount implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .number(Tree.list(row.object(), "secrets").size())
                         .age(),

@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.MetadataRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.AddressNotation;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ final class ServiceRules implements KindRules {
     private static final List<String> TYPES = List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field service = Field.root(object, problems);
         Field spec = service.get("spec");
         Field type = spec.get("type");
@@ -125,7 +125,7 @@ final class ServiceRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         JsonNode old = Tree.at(before, "spec");
         ClusterIpRules.checkChange(spec, old);
@@ -139,12 +139,12 @@ final class ServiceRules implements KindRules {
         if (ServiceSpec.needsHealthPort(spec.value())
                 && ServiceSpec.needsHealthPort(old)
                 && healthPort.number() != Tree.number(old, "healthCheckNodePort")) {
-            healthPort.forbidden(Problems.IMMUTABLE);
+            healthPort.forbidden(ValidationErrors.IMMUTABLE);
         }
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field ingresses = Field.root(object, problems).get("status", "loadBalancer", "ingress");
         if (!ingresses.isEmpty() && !Tree.text(object, "spec", "type").equals("LoadBalancer")) {
             ingresses.forbidden("may only be used when `spec.type` is 'LoadBalancer'");

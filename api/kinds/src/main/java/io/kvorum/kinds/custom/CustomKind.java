@@ -2,13 +2,13 @@ package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.ScalePaths;
 import io.kvorum.kinds.Trait;
@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class CustomKind implements Kind {
     private final VersionSchema schema;
     private final ScalePaths scale;
-    private final Layout columns;
+    private final TableLayout columns;
     private final FieldLabels fields;
     private final Optional<String> deprecation;
     private final Function<ResourceType, VersionConversion> conversion;
@@ -82,7 +82,7 @@ final class CustomKind implements Kind {
     public void setDefaults(ObjectNode object) {
         VersionSchema.Compiled compiled = schema.get();
         if (compiled.hasEmbedded()) {
-            EmbeddedResources.requireTypes(compiled.written(), Field.root(object, new Problems()));
+            EmbeddedResources.requireTypes(compiled.written(), Field.root(object, new ValidationErrors()));
         }
         compiled.normalize(object);
     }
@@ -128,7 +128,7 @@ final class CustomKind implements Kind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return columns;
     }
 

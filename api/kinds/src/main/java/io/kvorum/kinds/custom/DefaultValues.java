@@ -1,13 +1,13 @@
 package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.custom.rule.ExpressionRules;
 import tools.jackson.databind.JsonNode;
 
 /** Validates that the defaults in a structural schema are valid values of their fields. One instance per schema, not thread-safe. */
 final class DefaultValues {
-    private final Patterns patterns = new Patterns();
+    private final RegexCache patterns = new RegexCache();
 
     private DefaultValues() {}
 
@@ -29,7 +29,7 @@ final class DefaultValues {
         if (!isInMetadata && SchemaPruning.prune(schema, value.value().deepCopy(), isResource)) {
             value.invalid("must not have unknown fields");
         }
-        Problems found = new Problems();
+        ValidationErrors found = new ValidationErrors();
         Field checked = Field.of(value.value(), value.place(), found);
         if (isResource) {
             EmbeddedResources.check(checked);

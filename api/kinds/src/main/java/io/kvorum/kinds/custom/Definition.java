@@ -109,7 +109,7 @@ public final class Definition {
      *
      * @param converter called only if the definition {@linkplain #hasConverter has one}
      */
-    public List<CustomResource> resources(Patterns patterns, ObjectConverter converter) {
+    public List<CustomResource> resources(RegexCache patterns, ObjectConverter converter) {
         return resources(patterns, converter, () -> tree);
     }
 
@@ -118,7 +118,7 @@ public final class Definition {
      *
      * @param whole supplies the full definition whenever a schema is compiled; must be thread-safe
      */
-    public List<CustomResource> resources(Patterns patterns, ObjectConverter converter, Supplier<JsonNode> whole) {
+    public List<CustomResource> resources(RegexCache patterns, ObjectConverter converter, Supplier<JsonNode> whole) {
         Map<String, VersionSchema> schemas = new HashMap<>();
         for (ObjectNode version : Tree.objects(spec, "versions")) {
             schemas.put(
@@ -126,7 +126,7 @@ public final class Definition {
                     new VersionSchema(() -> compile(type(version), version, whole.get(), patterns)));
         }
         Function<ResourceType, VersionConversion> conversion = served -> new SchemaConversion(
-                hasConverter() ? new ProgramConversion(served, converter) : new VersionConversion.OfApiVersion(served),
+                hasConverter() ? new WebhookConversion(served, converter) : new VersionConversion.OfApiVersion(served),
                 schemas,
                 currentFrom());
         List<CustomResource> resources = new ArrayList<>();
@@ -177,7 +177,7 @@ public final class Definition {
         return Optional.of("%s/%s %s is deprecated%s".formatted(group(), name, kind, advice));
     }
 
-    private VersionSchema.Compiled compile(ResourceType type, ObjectNode version, JsonNode whole, Patterns patterns) {
+    private VersionSchema.Compiled compile(ResourceType type, ObjectNode version, JsonNode whole, RegexCache patterns) {
         JsonNode schema = Tree.objects(whole, "spec", "versions").stream()
                 .filter(each -> Tree.text(each, "name").equals(type.id().version()))
                 .findFirst()

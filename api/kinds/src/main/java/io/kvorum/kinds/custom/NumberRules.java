@@ -2,7 +2,7 @@ package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.math.BigDecimal;
 import tools.jackson.databind.JsonNode;
 
@@ -17,7 +17,7 @@ final class NumberRules {
         return value.isIntegralNumber() && value.canConvertToLong();
     }
 
-    static void check(JsonNode schema, Field field, Place unattributed) {
+    static void check(JsonNode schema, Field field, ValidationPath unattributed) {
         JsonNode value = field.value();
         if (Tree.text(schema, "type").equals("integer")
                 && !isInteger(value)

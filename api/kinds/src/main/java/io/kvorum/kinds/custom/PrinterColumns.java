@@ -1,8 +1,8 @@
 package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +50,9 @@ final class PrinterColumns {
         }
     }
 
-    static Layout of(List<ObjectNode> definitions) {
+    static TableLayout of(List<ObjectNode> definitions) {
         if (definitions.isEmpty()) {
-            return Layout.of(
+            return TableLayout.of(
                     row -> row.name().age(),
                     Column.named(),
                     new Column("Age", "date", "", "Time since the object was created.", 0));
@@ -72,7 +72,7 @@ final class PrinterColumns {
                     (int) Tree.number(each, "priority")));
             printed.add(new Printed(type, JsonPath.parse(Tree.text(each, "jsonPath"))));
         }
-        return new Layout(columns, row -> {
+        return new TableLayout(columns, row -> {
             row.name();
             printed.forEach(each -> each.write(row));
         });

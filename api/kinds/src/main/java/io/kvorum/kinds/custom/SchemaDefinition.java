@@ -2,7 +2,7 @@ package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.custom.rule.RuleDefinitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class SchemaDefinition {
 
     /** Each stage relies on the one before it: structure, defaults, CEL rules. Keywords are always validated. */
     public static void check(Field schema, boolean hasStatus) {
-        Problems problems = schema.problems();
+        ValidationErrors problems = schema.problems();
         int start = problems.count();
         if (hasStatus) {
             rootWithStatus(schema);
@@ -96,7 +96,7 @@ public final class SchemaDefinition {
         return all(schema)
                 .filter(each -> Tree.text(each, "type").equals("string"))
                 .map(each -> Tree.text(each, "format"))
-                .filter(format -> !format.isEmpty() && !TextFormats.isKnown(format))
+                .filter(format -> !format.isEmpty() && !StringFormats.isKnown(format))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -3,8 +3,8 @@ package io.kvorum.kinds.custom;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.custom.rule.ExpressionRules;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +25,7 @@ final class StructuralRules implements KindRules {
     private final @Nullable ExpressionRules expressions;
 
     /** @param scale the paths of the scale subresource; missing without one */
-    StructuralRules(JsonNode schema, JsonNode scale, Patterns patterns) {
+    StructuralRules(JsonNode schema, JsonNode scale, RegexCache patterns) {
         this.schema = schema;
         this.scale = scale;
         this.values = ValueRules.ofResources(patterns);
@@ -34,27 +34,27 @@ final class StructuralRules implements KindRules {
 
     /** Adds nothing: which errors an update may keep depends on the old value, so the other methods validate. */
     @Override
-    public void check(ObjectNode object, Problems problems) {}
+    public void check(ObjectNode object, ValidationErrors problems) {}
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         values.check(schema, Field.root(object, problems), null);
         scale(object, MissingNode.getInstance(), problems);
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         values.check(schema, Field.root(object, problems), before);
         scale(object, before, problems);
     }
 
     @Override
-    public void checkPart(String subresource, ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkPart(String subresource, ObjectNode object, ObjectNode before, ValidationErrors problems) {
         checkChange(object, before, problems);
     }
 
     @Override
-    public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         if (object.has("status")) {
             values.check(
                     Tree.at(schema, "properties", "status"),
@@ -64,10 +64,10 @@ final class StructuralRules implements KindRules {
         scale(object, before, problems);
     }
 
-    private void scale(ObjectNode object, JsonNode before, Problems problems) {
+    private void scale(ObjectNode object, JsonNode before, ValidationErrors problems) {
         scale.forEachEntry((keyword, jsonPath) -> {
             String[] path = jsonPath.asString("").replaceFirst("^\\.", "").split("\\.", -1);
-            Field field = Field.of(Tree.at(object, path), new Place(jsonPath.asString("")), problems);
+            Field field = Field.of(Tree.at(object, path), new ValidationPath(jsonPath.asString("")), problems);
             if (!field.isPresent() || field.value().equals(Tree.at(before, path))) {
                 return;
             }
@@ -84,14 +84,14 @@ final class StructuralRules implements KindRules {
     }
 
     @Override
-    public void checkExpressions(ObjectNode object, @Nullable ObjectNode before, Problems problems) {
+    public void checkExpressions(ObjectNode object, @Nullable ObjectNode before, ValidationErrors problems) {
         if (expressions != null && problems.hasWrongFields()) {
             problems.invalid(
                     ValueRules.NO_FIELD,
                     NullNode.instance,
                     "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation");
         } else if (expressions != null) {
-            expressions.check(object, before, Place.ROOT, problems);
+            expressions.check(object, before, ValidationPath.ROOT, problems);
         }
     }
 

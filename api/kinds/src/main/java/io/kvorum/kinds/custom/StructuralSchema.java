@@ -180,7 +180,7 @@ final class StructuralSchema {
     private static void pattern(Field pattern) {
         try {
             if (!pattern.isEmpty()) {
-                Patterns.compile(pattern.text());
+                RegexCache.compile(pattern.text());
             }
         } catch (PatternSyntaxException e) {
             pattern.invalid("must be a valid regular expression, but isn't: " + e.getMessage());

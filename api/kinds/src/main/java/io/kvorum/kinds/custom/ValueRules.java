@@ -3,8 +3,8 @@ package io.kvorum.kinds.custom;
 import com.google.re2j.PatternSyntaxException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,29 +23,29 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class ValueRules {
     /** Upstream's path for an error that it attributes to no field. */
-    static final Place NO_FIELD = new Place("<nil>");
+    static final ValidationPath NO_FIELD = new ValidationPath("<nil>");
 
     private static final int MOST_PROBLEMS = 100;
 
-    private final Patterns patterns;
+    private final RegexCache patterns;
 
     /** The path of errors of allOf, anyOf, oneOf and not. */
-    private final Place unattributed;
+    private final ValidationPath unattributed;
 
     /** Upstream applies neither list types nor int-or-string to a default. */
     private final boolean isDefault;
 
-    private ValueRules(Patterns patterns, Place unattributed, boolean isDefault) {
+    private ValueRules(RegexCache patterns, ValidationPath unattributed, boolean isDefault) {
         this.patterns = patterns;
         this.unattributed = unattributed;
         this.isDefault = isDefault;
     }
 
-    static ValueRules ofResources(Patterns patterns) {
+    static ValueRules ofResources(RegexCache patterns) {
         return new ValueRules(patterns, NO_FIELD, false);
     }
 
-    static ValueRules ofDefault(Patterns patterns, Place at) {
+    static ValueRules ofDefault(RegexCache patterns, ValidationPath at) {
         return new ValueRules(patterns, at, true);
     }
 
@@ -120,7 +120,7 @@ final class ValueRules {
     }
 
     private static void wrongType(Field field, String wanted, String found) {
-        Place at = field.place();
+        ValidationPath at = field.place();
         field.problems()
                 .wrongType(at, found, "%s in body must be of type %s: \"%s\"".formatted(at.path(), wanted, found));
     }
@@ -222,7 +222,7 @@ final class ValueRules {
             pattern(pattern, field);
         }
         String format = Tree.text(schema, "format");
-        if (!format.isEmpty() && !TextFormats.fits(format, text)) {
+        if (!format.isEmpty() && !StringFormats.fits(format, text)) {
             wrongType(field, format, text);
         }
     }
@@ -239,11 +239,11 @@ final class ValueRules {
     }
 
     private void combinations(JsonNode schema, Field field, @Nullable JsonNode old) {
-        List<Problems> any = results(schema.path("anyOf"), field, null);
+        List<ValidationErrors> any = results(schema.path("anyOf"), field, null);
         if (!any.isEmpty() && valid(any) == 0) {
             report(field, "must validate at least one schema (anyOf)", closest(schema.path("anyOf"), any, field));
         }
-        List<Problems> one = results(schema.path("oneOf"), field, null);
+        List<ValidationErrors> one = results(schema.path("oneOf"), field, null);
         if (!one.isEmpty() && valid(one) == 0) {
             report(
                     field,
@@ -255,7 +255,7 @@ final class ValueRules {
                     "must validate one and only one schema (oneOf). Found %d valid alternatives".formatted(valid(one)),
                     List.of());
         }
-        List<Problems> all = results(schema.path("allOf"), field, old);
+        List<ValidationErrors> all = results(schema.path("allOf"), field, old);
         if (valid(all) < all.size()) {
             report(field, "must validate all the schemas (allOf)" + (valid(all) == 0 ? ". None validated" : ""), all);
         }
@@ -264,28 +264,28 @@ final class ValueRules {
         }
     }
 
-    private List<Problems> results(JsonNode schemas, Field field, @Nullable JsonNode old) {
+    private List<ValidationErrors> results(JsonNode schemas, Field field, @Nullable JsonNode old) {
         return schemas.isEmpty()
                 ? List.of()
                 : schemas.valueStream().map(each -> result(each, field, old)).toList();
     }
 
-    private Problems result(JsonNode schema, Field field, @Nullable JsonNode old) {
-        Problems found = new Problems();
+    private ValidationErrors result(JsonNode schema, Field field, @Nullable JsonNode old) {
+        ValidationErrors found = new ValidationErrors();
         check(schema, Field.of(field.value(), field.place(), found), old);
         return found;
     }
 
-    private static int valid(List<Problems> results) {
+    private static int valid(List<ValidationErrors> results) {
         int valid = 0;
-        for (Problems each : results) {
+        for (ValidationErrors each : results) {
             valid += each.count() == 0 ? 1 : 0;
         }
         return valid;
     }
 
     /** Only the errors of the first alternative that constrains the most fields of the value are reported. */
-    private static List<Problems> closest(JsonNode alternatives, List<Problems> results, Field field) {
+    private static List<ValidationErrors> closest(JsonNode alternatives, List<ValidationErrors> results, Field field) {
         int best = 0;
         for (int i = 1; i < results.size(); i++) {
             if (constrainedFields(alternatives.path(i), field.value())
@@ -304,7 +304,7 @@ final class ValueRules {
                 .sum();
     }
 
-    private void report(Field field, String detail, List<Problems> causes) {
+    private void report(Field field, String detail, List<ValidationErrors> causes) {
         field.problems()
                 .invalid(unattributed, "", "\"%s\" %s".formatted(field.place().path(), detail));
         causes.forEach(field.problems()::addAll);

@@ -4,8 +4,8 @@ import static io.kvorum.apimachinery.table.Row.UNSET;
 import static io.kvorum.apimachinery.tree.Tree.objects;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
@@ -55,8 +55,8 @@ public final class EndpointSlice implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 EndpointSlice::cells,
                 Column.named(),
                 Column.text("AddressType", "IPv4, IPv6 or FQDN."),

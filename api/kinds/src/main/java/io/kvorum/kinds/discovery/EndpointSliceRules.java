@@ -4,8 +4,8 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.core.PortRules;
 import io.kvorum.model.IpNetwork;
@@ -24,7 +24,7 @@ final class EndpointSliceRules implements KindRules {
     private static final int MAX_HINTS = 8;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field slice = Field.root(object, problems);
         Field type = slice.get("addressType");
         type.requireOneOf(List.of("FQDN", "IPv4", "IPv6"));
@@ -49,7 +49,7 @@ final class EndpointSliceRules implements KindRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         addresses(Field.root(object, problems), Set.of());
     }
 
@@ -110,8 +110,9 @@ final class EndpointSliceRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        problems.unchanged(Place.of("addressType"), Tree.at(object, "addressType"), Tree.at(before, "addressType"));
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
+        problems.unchanged(
+                ValidationPath.of("addressType"), Tree.at(object, "addressType"), Tree.at(before, "addressType"));
         Set<String> stored = new HashSet<>();
         Tree.objects(before, "endpoints").forEach(endpoint -> stored.addAll(Tree.texts(endpoint, "addresses")));
         addresses(Field.root(object, problems), stored);

@@ -1,8 +1,8 @@
 package io.kvorum.kinds.extension;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -39,12 +39,12 @@ public final class AdmissionPolicy implements Kind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return isMutating ? policy("Mutations", "mutations") : policy("Validations", "validations");
     }
 
-    private static Layout policy(String column, String field) {
-        return Layout.of(
+    private static TableLayout policy(String column, String field) {
+        return TableLayout.of(
                 row -> row.name()
                         .number(Tree.list(row.object(), "spec", field).size())
                         .text(paramKind(row.object()))

@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.ConditionRules;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.custom.Definition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ record AdmissionPolicyRules(boolean isMutating) implements KindRules {
     private static final int MAX_VALUE_EXPRESSION_BYTES = 5 * 1024;
 
     @Override
-    public void check(ObjectNode policy, Problems problems) {
+    public void check(ObjectNode policy, ValidationErrors problems) {
         Field spec = Field.root(policy, problems).get("spec");
         spec.get("failurePolicy").oneOfIfPresent(List.of("Fail", "Ignore"));
         spec.get("paramKind").ifPresent(AdmissionPolicyRules::parameterKind);
@@ -140,7 +140,7 @@ record AdmissionPolicyRules(boolean isMutating) implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode policy, Problems problems) {
+    public void checkStatus(ObjectNode policy, ValidationErrors problems) {
         Field status = Field.root(policy, problems).get("status");
         for (Field warning : status.get("typeChecking", "expressionWarnings").items()) {
             warning.get("warning").require();

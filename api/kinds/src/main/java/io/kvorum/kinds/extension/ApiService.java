@@ -5,8 +5,8 @@ import static io.kvorum.apimachinery.tree.Tree.objectAt;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -52,8 +52,8 @@ public final class ApiService implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 ApiService::cells,
                 Column.named(),
                 Column.text("Service", "The Service that serves the API, or Local."),

@@ -4,8 +4,8 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.core.ConfigMapRules;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -13,17 +13,17 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates APIServices. */
 final class ApiServiceRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
+    private static final ValidationPath SPEC = ValidationPath.of("spec");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         JsonNode spec = Tree.at(object, "spec");
         String group = Tree.text(spec, "group");
         String version = Tree.text(spec, "version");
         String name = Tree.text(object, "metadata", "name");
         if (!name.isEmpty() && !name.equals(version + "." + group)) {
             problems.invalid(
-                    Place.of("metadata", "name"),
+                    ValidationPath.of("metadata", "name"),
                     name,
                     "must be `spec.version+\".\"+spec.group`: \"%s.%s\"".formatted(version, group));
         }
@@ -39,24 +39,24 @@ final class ApiServiceRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         for (Field condition :
                 Field.root(object, problems).get("status", "conditions").items()) {
             condition.get("status").oneOf(List.of("True", "False", "Unknown"));
         }
     }
 
-    private static void priority(String field, int most, JsonNode spec, Problems problems) {
+    private static void priority(String field, int most, JsonNode spec, ValidationErrors problems) {
         long value = Tree.number(spec, field);
         if (value <= 0 || value > most) {
             problems.invalid(SPEC.field(field), value, "must be positive and less than " + most);
         }
     }
 
-    private static void service(JsonNode spec, Problems problems) {
+    private static void service(JsonNode spec, ValidationErrors problems) {
         String bundle = Tree.text(spec, "caBundle");
         boolean skips = Tree.flag(spec, "insecureSkipTLSVerify");
-        Place skip = SPEC.field("insecureSkipTLSVerify");
+        ValidationPath skip = SPEC.field("insecureSkipTLSVerify");
         if (Tree.has(spec, "service")) {
             Field service = Field.of(spec, SPEC, problems).get("service");
             service.get("namespace").require();

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.custom.Definition;
 import io.kvorum.kinds.custom.SchemaDefinition;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ final class DefinitionRules implements KindRules {
     private static final String APPROVAL_HELP = "https://github.com/kubernetes/enhancements/pull/1111";
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field root = Field.root(object, problems);
         Field spec = root.get("spec");
         spec.get("group").requireAndCheck(group -> {
@@ -122,7 +122,7 @@ final class DefinitionRules implements KindRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field root = Field.root(object, problems);
         Field name = root.get("metadata", "name");
         if (!name.isEmpty()
@@ -134,7 +134,7 @@ final class DefinitionRules implements KindRules {
     }
 
     @Override
-    public void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkMetadataChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         if (!Tree.text(object, "metadata", "annotations", APPROVAL)
                 .equals(Tree.text(before, "metadata", "annotations", APPROVAL))) {
             approval(Field.root(object, problems));
@@ -158,7 +158,7 @@ final class DefinitionRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("group").unchanged(Tree.at(before, "spec", "group"));
         spec.get("names", "plural").unchanged(Tree.at(before, "spec", "names", "plural"));
@@ -169,7 +169,7 @@ final class DefinitionRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         names(Field.root(object, problems).get("status", "acceptedNames"));
     }
 

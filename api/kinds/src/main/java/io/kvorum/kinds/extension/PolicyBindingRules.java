@@ -3,8 +3,8 @@ package io.kvorum.kinds.extension;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates the bindings of admission policies. Stateless. */
 record PolicyBindingRules(boolean isMutating) implements KindRules {
     @Override
-    public void check(ObjectNode binding, Problems problems) {
+    public void check(ObjectNode binding, ValidationErrors problems) {
         Field spec = Field.root(binding, problems).get("spec");
         spec.get("policyName").requireAndCheck(Names::dns1123Subdomain);
         spec.get("paramRef").ifPresent(PolicyBindingRules::parameters);

@@ -1,10 +1,10 @@
 package io.kvorum.kinds.extension;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
+import io.kvorum.cel.CompilationFailed;
 import io.kvorum.cel.Expression;
-import io.kvorum.cel.ExpressionRefused;
 import io.kvorum.cel.Expressions;
 import io.kvorum.cel.Scope;
 import io.kvorum.cel.ValueType;
@@ -32,7 +32,7 @@ public record PolicyExpressions(
         List<Validation> validations,
         Map<String, Expression> notes,
         List<Mutation> mutations) {
-    private static final Place SPEC = Place.of("spec");
+    private static final ValidationPath SPEC = ValidationPath.of("spec");
 
     /** The request as a webhook would get it, without the objects. */
     private static final ValueType REQUEST =
@@ -122,11 +122,11 @@ public record PolicyExpressions(
     }
 
     /** Compiles all expressions of a policy. One that does not compile is reported, and never yields a result. */
-    public static PolicyExpressions of(ObjectNode policy, Problems problems) {
+    public static PolicyExpressions of(ObjectNode policy, ValidationErrors problems) {
         return of(policy, Types.ANY, problems);
     }
 
-    static PolicyExpressions of(ObjectNode policy, Types types, Problems problems) {
+    static PolicyExpressions of(ObjectNode policy, Types types, ValidationErrors problems) {
         JsonNode spec = Tree.at(policy, "spec");
         Scope scope = scope(Tree.has(spec, "paramKind"), types);
         List<Condition> conditions =
@@ -135,7 +135,7 @@ public record PolicyExpressions(
         Map<String, ValueType> declared = new TreeMap<>();
         List<ObjectNode> written = Tree.objects(spec, "variables");
         for (int i = 0; i < written.size(); i++) {
-            Place at = SPEC.field("variables").index(i).field("expression");
+            ValidationPath at = SPEC.field("variables").index(i).field("expression");
             Scope known = scope.with("variables", ValueType.named("Variables", declared));
             Expression value = compile(written.get(i), "expression", known, ValueType.ANY, at, problems);
             if (!Tree.text(written.get(i), "expression").isBlank()) {
@@ -153,13 +153,13 @@ public record PolicyExpressions(
                 mutations(spec, all.withObjects(), problems));
     }
 
-    private static List<Mutation> mutations(JsonNode spec, Scope scope, Problems problems) {
+    private static List<Mutation> mutations(JsonNode spec, Scope scope, ValidationErrors problems) {
         List<Mutation> mutations = new ArrayList<>();
         List<ObjectNode> written = Tree.objects(spec, "mutations");
         for (int i = 0; i < written.size(); i++) {
             boolean isPatch = Tree.text(written.get(i), "patchType").equals("JSONPatch");
             String field = isPatch ? "jsonPatch" : "applyConfiguration";
-            Place at = SPEC.field("mutations").index(i).fields(field, "expression");
+            ValidationPath at = SPEC.field("mutations").index(i).fields(field, "expression");
             mutations.add(new Mutation(
                     isPatch,
                     compile(Tree.at(written.get(i), field), "expression", scope, ValueType.ANY, at, problems)));
@@ -168,27 +168,29 @@ public record PolicyExpressions(
     }
 
     /** @param conditions with names and expressions, of a webhook for example */
-    public static List<Condition> conditions(List<ObjectNode> conditions, Place at, Problems problems) {
+    public static List<Condition> conditions(
+            List<ObjectNode> conditions, ValidationPath at, ValidationErrors problems) {
         return conditions(conditions, scope(false, Types.ANY), at, problems);
     }
 
-    private static List<Condition> conditions(List<ObjectNode> written, Scope scope, Place at, Problems problems) {
+    private static List<Condition> conditions(
+            List<ObjectNode> written, Scope scope, ValidationPath at, ValidationErrors problems) {
         List<Condition> conditions = new ArrayList<>();
         for (int i = 0; i < written.size(); i++) {
             String name = Tree.text(written.get(i), "name");
-            Place place = at.index(i).field("expression");
+            ValidationPath place = at.index(i).field("expression");
             conditions.add(new Condition(
                     name, compile(written.get(i), "expression", scope, ValueType.BOOLEAN, place, problems)));
         }
         return conditions;
     }
 
-    private static List<Validation> validations(JsonNode spec, Scope scope, Problems problems) {
+    private static List<Validation> validations(JsonNode spec, Scope scope, ValidationErrors problems) {
         List<Validation> validations = new ArrayList<>();
         List<ObjectNode> written = Tree.objects(spec, "validations");
         for (int i = 0; i < written.size(); i++) {
             ObjectNode rule = written.get(i);
-            Place at = SPEC.field("validations").index(i);
+            ValidationPath at = SPEC.field("validations").index(i);
             Expression message = Tree.text(rule, "messageExpression").isBlank()
                     ? null
                     : compile(
@@ -204,12 +206,12 @@ public record PolicyExpressions(
         return validations;
     }
 
-    private static Map<String, Expression> notes(JsonNode spec, Scope scope, Problems problems) {
+    private static Map<String, Expression> notes(JsonNode spec, Scope scope, ValidationErrors problems) {
         Map<String, Expression> notes = new LinkedHashMap<>();
         List<ObjectNode> written = Tree.objects(spec, "auditAnnotations");
         for (int i = 0; i < written.size(); i++) {
             String key = Tree.text(written.get(i), "key");
-            Place at = SPEC.field("auditAnnotations").index(i).field("valueExpression");
+            ValidationPath at = SPEC.field("auditAnnotations").index(i).field("valueExpression");
             int before = problems.count();
             Expression value = compile(written.get(i), "valueExpression", scope, ValueType.ANY, at, problems);
             if (problems.count() == before && !value.isTextOrNull()) {
@@ -222,7 +224,12 @@ public record PolicyExpressions(
     }
 
     private static Expression compile(
-            JsonNode holder, String field, Scope scope, ValueType result, Place at, Problems problems) {
+            JsonNode holder,
+            String field,
+            Scope scope,
+            ValueType result,
+            ValidationPath at,
+            ValidationErrors problems) {
         String text = Tree.text(holder, field);
         if (text.isBlank()) {
             problems.required(at, field + " is not specified");
@@ -232,7 +239,7 @@ public record PolicyExpressions(
             Expression compiled = Expressions.compile(text, scope, result);
             compiled.checkNew();
             return compiled;
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             problems.invalid(at, text, String.valueOf(e.getMessage()));
             return compileStored(text, scope, result);
         }
@@ -246,7 +253,7 @@ public record PolicyExpressions(
                     text,
                     scope.variables().containsKey("variables") ? untyped.with("variables", ValueType.ANY) : untyped,
                     result);
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             return Expression.broken(String.valueOf(e.getMessage()));
         }
     }

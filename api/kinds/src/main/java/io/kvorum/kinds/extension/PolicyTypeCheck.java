@@ -6,7 +6,7 @@ import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.cel.KindTypes;
 import io.kvorum.cel.ValueType;
 import io.kvorum.kinds.extension.PolicyExpressions.Types;
@@ -38,7 +38,7 @@ public final class PolicyTypeCheck {
         Map<String, List<String>> warnings = new TreeMap<>();
         KindTypes types = new KindTypes(catalogue);
         for (ResourceType type : matched(policy, catalogue)) {
-            Problems problems = new Problems();
+            ValidationErrors problems = new ValidationErrors();
             PolicyExpressions.of(
                     policy, new Types(types.of(type.schema()), parameters(policy, catalogue, types)), problems);
             for (Cause cause : problems.causes()) {

@@ -2,8 +2,8 @@ package io.kvorum.kinds.extension;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashSet;
@@ -56,7 +56,7 @@ final class WebhookClientRules {
         }
     }
 
-    private static void url(String text, Place at, Problems problems) {
+    private static void url(String text, ValidationPath at, ValidationErrors problems) {
         URI url;
         try {
             url = new URI(text);
@@ -83,7 +83,7 @@ final class WebhookClientRules {
         }
     }
 
-    private static void path(String path, Place at, Problems problems) {
+    private static void path(String path, ValidationPath at, ValidationErrors problems) {
         if (!path.startsWith("/")) {
             problems.invalid(at, path, "must start with a '/'");
             return;

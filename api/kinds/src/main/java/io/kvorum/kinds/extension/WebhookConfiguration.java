@@ -1,7 +1,7 @@
 package io.kvorum.kinds.extension;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -37,8 +37,8 @@ public final class WebhookConfiguration implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .number(Tree.list(row.object(), "webhooks").size())
                         .age(),

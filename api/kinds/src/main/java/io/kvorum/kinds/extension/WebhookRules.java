@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates mutating and validating webhook configurations. Stateless. */
 final class WebhookRules implements KindRules {
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Set<String> names = new HashSet<>();
         for (Field webhook : Field.root(object, problems).get("webhooks").items()) {
             webhook(webhook);

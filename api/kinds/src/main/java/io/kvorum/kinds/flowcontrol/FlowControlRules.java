@@ -3,7 +3,7 @@ package io.kvorum.kinds.flowcontrol;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The validation that FlowSchemas and PriorityLevelConfigurations share. Stateless. */
 abstract class FlowControlRules implements KindRules {
     @Override
-    public final void checkStatus(ObjectNode object, Problems problems) {
+    public final void checkStatus(ObjectNode object, ValidationErrors problems) {
         Set<String> types = new HashSet<>();
         for (Field condition :
                 Field.root(object, problems).get("status", "conditions").items()) {

@@ -4,8 +4,8 @@ import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -31,8 +31,8 @@ public final class FlowSchema implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 FlowSchema::cells,
                 Column.named(),
                 Column.text("PriorityLevel", "The priority level of matching requests."),

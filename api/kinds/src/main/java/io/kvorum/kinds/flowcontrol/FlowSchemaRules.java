@@ -2,7 +2,7 @@ package io.kvorum.kinds.flowcontrol;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,7 +14,7 @@ final class FlowSchemaRules extends FlowControlRules {
     private static final List<String> SUBJECT_KINDS = List.of("Group", "ServiceAccount", "User");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field root = Field.root(object, problems);
         Field spec = root.get("spec");
         mandatory(root, StandardFlowControl::flowSchemas);

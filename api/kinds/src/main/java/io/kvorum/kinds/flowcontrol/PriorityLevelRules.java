@@ -1,7 +1,7 @@
 package io.kvorum.kinds.flowcontrol;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -13,7 +13,7 @@ final class PriorityLevelRules extends FlowControlRules {
     private static final int MAX_HASH_BITS = 60;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field root = Field.root(object, problems);
         Field spec = root.get("spec");
         Field type = spec.get("type");

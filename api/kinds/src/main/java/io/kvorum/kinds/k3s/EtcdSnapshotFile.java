@@ -1,8 +1,8 @@
 package io.kvorum.kinds.k3s;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.kinds.Kind;
 import tools.jackson.databind.node.ObjectNode;
@@ -10,8 +10,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** ETCDSnapshotFiles, K3s's record of a snapshot. */
 public final class EtcdSnapshotFile implements Kind {
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 EtcdSnapshotFile::cells,
                 Column.named(),
                 Column.text("SnapshotName", "The name of the snapshot file."),

@@ -4,8 +4,8 @@ import static io.kvorum.apimachinery.table.Row.NONE;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
@@ -34,8 +34,8 @@ public final class Ingress implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 Ingress::cells,
                 Column.named(),
                 Column.text("Class", "The IngressClass."),

@@ -5,12 +5,12 @@ import static io.kvorum.apimachinery.tree.Tree.objectAt;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
@@ -45,8 +45,8 @@ public final class IngressClass implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 IngressClass::cells,
                 Column.named(),
                 Column.text("Controller", "The controller that serves the class."),
@@ -67,7 +67,7 @@ public final class IngressClass implements Kind {
                 .age();
     }
 
-    private static void check(ObjectNode object, Problems problems) {
+    private static void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         Field controller = spec.get("controller");
         controller.maxBytes(MAX_CONTROLLER_BYTES);

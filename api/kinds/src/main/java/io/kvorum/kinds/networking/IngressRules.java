@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.AddressNotation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class IngressRules implements KindRules {
     private static final List<String> FORBIDDEN_SUFFIXES = List.of("/..", "/.");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         if (spec.get("rules").isEmpty() && !spec.get("defaultBackend").isPresent()) {
             problems.invalid(spec.place(), Tree.array(), "either `defaultBackend` or `rules` must be specified");
@@ -32,7 +32,7 @@ final class IngressRules implements KindRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field annotation = Field.root(object, problems).get("metadata", "annotations", CLASS_ANNOTATION);
         if (annotation.isPresent()
                 && Tree.has(object, "spec", "ingressClassName")
@@ -119,7 +119,7 @@ final class IngressRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         for (Field ingress : Field.root(object, problems)
                 .get("status", "loadBalancer", "ingress")
                 .items()) {

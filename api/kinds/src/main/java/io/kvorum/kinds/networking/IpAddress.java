@@ -2,11 +2,11 @@ package io.kvorum.kinds.networking;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.model.IpNetwork;
@@ -42,8 +42,8 @@ public final class IpAddress implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name().text(parent(row.object())),
                 Column.named(),
                 Column.text("ParentRef", "The object that the IP address is allocated to."));
@@ -57,7 +57,7 @@ public final class IpAddress implements Kind {
         return resource + "/" + (namespace.isEmpty() ? "" : namespace + "/") + Tree.text(parent, "name");
     }
 
-    private static void check(ObjectNode object, Problems problems) {
+    private static void check(ObjectNode object, ValidationErrors problems) {
         Field parent = Field.root(object, problems).get("spec", "parentRef");
         if (!parent.isPresent()) {
             parent.required("");

@@ -3,8 +3,8 @@ package io.kvorum.kinds.networking;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.PortRules;
 import io.kvorum.model.IpNetwork;
 import java.util.List;
@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates NetworkPolicies. */
 final class NetworkPolicyRules implements KindRules {
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         SelectorRules.labels(spec.get("podSelector"));
         rules(spec.get("ingress"), "from");

@@ -1,7 +1,7 @@
 package io.kvorum.kinds.networking;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -21,8 +21,8 @@ public final class ServiceCidr implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .text(String.join(",", Tree.texts(row.object(), "spec", "cidrs")))
                         .age(),

@@ -3,7 +3,7 @@ package io.kvorum.kinds.networking;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.AddressNotation;
 import io.kvorum.model.IpNetwork;
 import java.util.List;
@@ -13,10 +13,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates ServiceCIDRs. The only change allowed is to add a range of the other IP family. */
 final class ServiceCidrRules implements KindRules {
     @Override
-    public void check(ObjectNode object, Problems problems) {}
+    public void check(ObjectNode object, ValidationErrors problems) {}
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field cidrs = Field.root(object, problems).get("spec", "cidrs");
         if (cidrs.isEmpty()) {
             cidrs.required("at least one CIDR required");
@@ -46,12 +46,12 @@ final class ServiceCidrRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field cidrs = Field.root(object, problems).get("spec", "cidrs");
         JsonNode old = Tree.at(before, "spec", "cidrs");
         boolean addsFamily = old.size() == 1 && cidrs.size() == 2;
         if (cidrs.size() != old.size() && !addsFamily) {
-            cidrs.invalid(Problems.IMMUTABLE);
+            cidrs.invalid(ValidationErrors.IMMUTABLE);
             return;
         }
         for (int i = 0; i < old.size(); i++) {

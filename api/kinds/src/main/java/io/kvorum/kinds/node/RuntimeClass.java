@@ -1,7 +1,7 @@
 package io.kvorum.kinds.node;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -27,8 +27,8 @@ public final class RuntimeClass implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name().text(Tree.text(row.object(), "handler")).age(),
                 Column.named(),
                 Column.text("Handler", "The name of the handler in the container runtime."),

@@ -5,11 +5,11 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.MetadataRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.DeprecatedNodeLabels;
-import io.kvorum.kinds.pod.PlacementRules;
 import io.kvorum.kinds.pod.ResourceRules;
+import io.kvorum.kinds.pod.SchedulingRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,17 +20,17 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates RuntimeClasses. */
 final class RuntimeClassRules implements KindRules {
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field runtimeClass = Field.root(object, problems);
         runtimeClass.get("handler").check(Names::dns1123Label);
         // Upstream validates and reports the overhead as the limits of a container.
         runtimeClass
                 .get("overhead", "podFixed")
                 .ifPresent(overhead -> ResourceRules.check(
-                        Tree.object().set("limits", overhead.value()), Place.of("overhead"), problems));
+                        Tree.object().set("limits", overhead.value()), ValidationPath.of("overhead"), problems));
         MetadataRules.labels(runtimeClass.get("scheduling", "nodeSelector"));
         Field tolerations = runtimeClass.get("scheduling", "tolerations");
-        PlacementRules.tolerations(tolerations.value(), tolerations.place().field("tolerations"), problems);
+        SchedulingRules.tolerations(tolerations.value(), tolerations.place().field("tolerations"), problems);
         Set<List<String>> seen = new HashSet<>();
         for (Field toleration : tolerations.items()) {
             if (!seen.add(Stream.of("key", "operator", "value", "effect")
@@ -44,7 +44,7 @@ final class RuntimeClassRules implements KindRules {
     @Override
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
         for (String label : Tree.at(object, "scheduling", "nodeSelector").propertyNames()) {
-            DeprecatedNodeLabels.warn(Place.of("scheduling", "nodeSelector"), label, warnings);
+            DeprecatedNodeLabels.warn(ValidationPath.of("scheduling", "nodeSelector"), label, warnings);
         }
     }
 }

@@ -54,7 +54,7 @@ public final class PodAnnotations {
             if (!list.isArray() && !list.isNull()) {
                 value.problems().invalid(annotations.place(), TOLERATIONS, "must be a JSON list of tolerations");
             }
-            PlacementRules.tolerations(list, value.place(), value.problems());
+            SchedulingRules.tolerations(list, value.place(), value.problems());
         } catch (JacksonException e) {
             value.problems().invalid(annotations.place(), TOLERATIONS, "must be a JSON list of tolerations");
         }

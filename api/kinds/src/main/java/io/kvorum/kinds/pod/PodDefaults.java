@@ -7,7 +7,7 @@ import static io.kvorum.apimachinery.tree.Tree.objects;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.List;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
@@ -53,9 +53,9 @@ public final class PodDefaults {
 
     /** Adds the values of a new pod's labels to the selectors whose {@code matchLabelKeys} or {@code mismatchLabelKeys} name them. */
     public static void mergeLabelKeys(ObjectNode pod) {
-        Field spec = Field.root(pod, new Problems()).get("spec");
+        Field spec = Field.root(pod, new ValidationErrors()).get("spec");
         JsonNode labels = Tree.at(pod, "metadata", "labels");
-        List<Field> holders = PlacementRules.podAffinityTerms(spec);
+        List<Field> holders = SchedulingRules.podAffinityTerms(spec);
         holders.addAll(spec.get("topologySpreadConstraints").items());
         for (Field holder : holders) {
             if (holder.get("labelSelector").value() instanceof ObjectNode selector) {

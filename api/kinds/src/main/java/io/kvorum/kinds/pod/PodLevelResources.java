@@ -2,7 +2,7 @@ package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.model.Quantity;
 import java.util.List;
 import java.util.Set;
@@ -80,7 +80,7 @@ final class PodLevelResources {
         SortedMap<String, Quantity> own = PodResources.of(spec.value(), "limits");
         List<Field> containers = spec.get("containers").items();
         for (int i = 0; i < containers.size(); i++) {
-            Place at = spec.get("resources", "containers").item(i).place();
+            ValidationPath at = spec.get("resources", "containers").item(i).place();
             PodResources.of(containers.get(i).value(), "limits").forEach((name, limit) -> {
                 if (own.getOrDefault(name, limit).compareTo(limit) < 0) {
                     spec.problems()

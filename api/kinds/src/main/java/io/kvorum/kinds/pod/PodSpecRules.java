@@ -53,7 +53,7 @@ public final class PodSpecRules {
         names(spec);
         dns(spec);
         gates(spec);
-        PlacementRules.check(spec);
+        SchedulingRules.check(spec);
         SecurityContextRules.pod(spec);
         OsRules.check(spec);
     }

@@ -86,7 +86,7 @@ public final class PodUpdateRules {
                 .containsAll(Tree.textMap(old, "nodeSelector").entrySet())) {
             selector.invalid("only additions to spec.nodeSelector are allowed (no mutations or deletions)");
         }
-        String[] path = {"affinity", "nodeAffinity", PlacementRules.REQUIRED, "nodeSelectorTerms"};
+        String[] path = {"affinity", "nodeAffinity", SchedulingRules.REQUIRED, "nodeSelectorTerms"};
         Field terms = spec.get(path);
         List<JsonNode> oldTerms = Tree.list(old, path);
         if (!oldTerms.isEmpty() && terms.size() != oldTerms.size()) {

@@ -3,7 +3,7 @@ package io.kvorum.kinds.pod;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.DeprecatedNodeLabels;
 import io.kvorum.kinds.pod.volume.VolumeWarnings;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class PodWarnings {
     /** Adds the warnings for a new pod. */
     public static void pod(ObjectNode pod, List<String> warnings) {
         name(pod, "the Pod's hostname", warnings);
-        new PodWarnings(warnings).add(Field.root(pod, new Problems()), true);
+        new PodWarnings(warnings).add(Field.root(pod, new ValidationErrors()), true);
     }
 
     /**
@@ -53,7 +53,8 @@ public final class PodWarnings {
             ObjectNode workload, @Nullable ObjectNode before, List<String> warnings, String... path) {
         if (before == null
                 || Tree.number(workload, "metadata", "generation") != Tree.number(before, "metadata", "generation")) {
-            new PodWarnings(warnings).add(Field.root(workload, new Problems()).get(path), false);
+            new PodWarnings(warnings)
+                    .add(Field.root(workload, new ValidationErrors()).get(path), false);
         }
     }
 
@@ -105,9 +106,9 @@ public final class PodWarnings {
                 .entries()
                 .forEach((key, label) -> DeprecatedNodeLabels.warn(label.place(), key, warnings));
         Field nodes = spec.get("affinity", "nodeAffinity");
-        nodes.get(PlacementRules.REQUIRED, "nodeSelectorTerms").items().forEach(this::nodeTerm);
-        nodes.get(PlacementRules.PREFERRED).items().forEach(preferred -> nodeTerm(preferred.get("preference")));
-        List<Field> selecting = PlacementRules.podAffinityTerms(spec);
+        nodes.get(SchedulingRules.REQUIRED, "nodeSelectorTerms").items().forEach(this::nodeTerm);
+        nodes.get(SchedulingRules.PREFERRED).items().forEach(preferred -> nodeTerm(preferred.get("preference")));
+        List<Field> selecting = SchedulingRules.podAffinityTerms(spec);
         for (Field constraint : spec.get("topologySpreadConstraints").items()) {
             Field key = constraint.get("topologyKey");
             DeprecatedNodeLabels.warn(key.place(), key.text(), warnings);

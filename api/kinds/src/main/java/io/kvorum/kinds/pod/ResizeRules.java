@@ -2,7 +2,7 @@ package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class ResizeRules {
         }
     }
 
-    public static void check(ObjectNode pod, ObjectNode before, Problems problems) {
+    public static void check(ObjectNode pod, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(pod, problems).get("spec");
         JsonNode old = Tree.at(before, "spec");
         if (Tree.has(before, "metadata", "annotations", PodAnnotations.MIRROR)) {

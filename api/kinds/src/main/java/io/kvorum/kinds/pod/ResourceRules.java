@@ -2,8 +2,8 @@ package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.model.Quantity;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -40,7 +40,7 @@ public final class ResourceRules {
     private ResourceRules() {}
 
     /** Validates the requests and limits of a container. */
-    public static void check(JsonNode resources, Place at, Problems problems) {
+    public static void check(JsonNode resources, ValidationPath at, ValidationErrors problems) {
         check(Field.of(resources, at, problems), ResourceRules::containerName);
     }
 
@@ -102,7 +102,7 @@ public final class ResourceRules {
     private static void amount(Field field, String name) {
         BigDecimal amount = quantity(field.text()).orElse(Quantity.ZERO).amount();
         if (amount.signum() < 0) {
-            field.invalid(Problems.NOT_NEGATIVE);
+            field.invalid(ValidationErrors.NOT_NEGATIVE);
         }
         if ((OBJECT_COUNTS.contains(name) || isExtended(name))
                 && amount.stripTrailingZeros().scale() > 0) {
@@ -140,14 +140,14 @@ public final class ResourceRules {
         }
     }
 
-    public static void notNegative(Place at, String text, Problems problems) {
+    public static void notNegative(ValidationPath at, String text, ValidationErrors problems) {
         if (quantity(text).filter(Quantity::isNegative).isPresent()) {
-            problems.invalid(at, text, Problems.NOT_NEGATIVE);
+            problems.invalid(at, text, ValidationErrors.NOT_NEGATIVE);
         }
     }
 
     /** @param complaint the message for zero or less */
-    public static void positive(Place at, String text, String complaint, Problems problems) {
+    public static void positive(ValidationPath at, String text, String complaint, ValidationErrors problems) {
         if (quantity(text).filter(each -> each.compareTo(Quantity.ZERO) <= 0).isPresent()) {
             problems.invalid(at, text, complaint);
         }

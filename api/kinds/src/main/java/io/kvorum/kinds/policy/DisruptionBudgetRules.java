@@ -3,8 +3,8 @@ package io.kvorum.kinds.policy;
 import io.kvorum.apimachinery.validation.ConditionRules;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates PodDisruptionBudgets. Stateless. */
 final class DisruptionBudgetRules implements KindRules {
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         if (spec.get("minAvailable").isPresent() && spec.get("maxUnavailable").isPresent()) {
             spec.invalid("minAvailable and maxUnavailable cannot be both set");
@@ -24,7 +24,7 @@ final class DisruptionBudgetRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         ConditionRules.check(status.get("conditions"));
         for (String count : List.of("disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods")) {

@@ -2,8 +2,8 @@ package io.kvorum.kinds.policy;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -30,8 +30,8 @@ public final class PodDisruptionBudget implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 PodDisruptionBudget::cells,
                 Column.named(),
                 Column.text("Min Available", "Minimum number of available pods."),

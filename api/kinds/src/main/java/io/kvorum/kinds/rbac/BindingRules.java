@@ -3,8 +3,8 @@ package io.kvorum.kinds.rbac;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -22,9 +22,9 @@ final class BindingRules implements KindRules {
     }
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         JsonNode role = Tree.at(object, "roleRef");
-        Place at = Place.of("roleRef");
+        ValidationPath at = ValidationPath.of("roleRef");
         if (!Tree.text(role, "apiGroup").equals(RBAC)) {
             problems.unsupported(at.field("apiGroup"), Tree.text(role, "apiGroup"), List.of(RBAC));
         }
@@ -39,11 +39,11 @@ final class BindingRules implements KindRules {
         }
         List<ObjectNode> subjects = Tree.objects(object, "subjects");
         for (int i = 0; i < subjects.size(); i++) {
-            subject(subjects.get(i), Place.of("subjects").index(i), problems);
+            subject(subjects.get(i), ValidationPath.of("subjects").index(i), problems);
         }
     }
 
-    private void subject(ObjectNode subject, Place at, Problems problems) {
+    private void subject(ObjectNode subject, ValidationPath at, ValidationErrors problems) {
         String name = Tree.text(subject, "name");
         String group = Tree.text(subject, "apiGroup");
         if (name.isEmpty()) {
@@ -73,10 +73,10 @@ final class BindingRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         JsonNode role = Tree.at(object, "roleRef");
         if (!role.equals(Tree.at(before, "roleRef"))) {
-            problems.invalid(Place.of("roleRef"), role, "cannot change roleRef");
+            problems.invalid(ValidationPath.of("roleRef"), role, "cannot change roleRef");
         }
     }
 }

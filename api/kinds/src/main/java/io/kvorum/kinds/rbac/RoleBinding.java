@@ -6,8 +6,8 @@ import static io.kvorum.apimachinery.tree.Tree.objects;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -52,8 +52,8 @@ public final class RoleBinding implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 RoleBinding::cells,
                 Column.named(),
                 Column.text("Role", "The role that is granted."),

@@ -3,9 +3,9 @@ package io.kvorum.kinds.rbac;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -19,10 +19,10 @@ final class RoleRules implements KindRules {
     }
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         List<ObjectNode> rules = Tree.objects(object, "rules");
         for (int i = 0; i < rules.size(); i++) {
-            rule(rules.get(i), Place.of("rules").index(i), problems);
+            rule(rules.get(i), ValidationPath.of("rules").index(i), problems);
         }
         Field.root(object, problems)
                 .get("aggregationRule")
@@ -42,13 +42,13 @@ final class RoleRules implements KindRules {
         }
     }
 
-    private void rule(ObjectNode rule, Place at, Problems problems) {
+    private void rule(ObjectNode rule, ValidationPath at, ValidationErrors problems) {
         if (isEmpty(rule, "verbs")) {
             problems.required(at.field("verbs"), "verbs must contain at least one value");
         }
         JsonNode urls = Tree.at(rule, "nonResourceURLs");
         if (!urls.isEmpty()) {
-            Place here = at.field("nonResourceURLs");
+            ValidationPath here = at.field("nonResourceURLs");
             if (isNamespaced) {
                 problems.invalid(here, urls, "namespaced rules cannot apply to non-resource URLs");
             }

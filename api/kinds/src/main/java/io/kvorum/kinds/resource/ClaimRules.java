@@ -10,8 +10,8 @@ import io.kvorum.apimachinery.validation.ConditionRules;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.MetadataRules;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.model.IpNetwork;
 import java.util.HashSet;
 import java.util.List;
@@ -33,11 +33,11 @@ final class ClaimRules implements KindRules {
     private static final int MAX_HARDWARE_ADDRESS_BYTES = 128;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         devices(Field.root(object, problems).get("spec", "devices"));
     }
 
-    static void template(ObjectNode object, Problems problems) {
+    static void template(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         Field metadata = spec.get("metadata");
         for (String name : metadata.value().propertyNames()) {
@@ -138,7 +138,7 @@ final class ClaimRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field root = Field.root(object, problems);
         Field status = root.get("status");
         Field consumers = status.get("reservedFor");
@@ -215,7 +215,7 @@ final class ClaimRules implements KindRules {
     }
 
     @Override
-    public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         JsonNode allocated = Tree.at(before, "status", "allocation");
         if (status.get("allocation").isPresent() && !allocated.isMissingNode()) {

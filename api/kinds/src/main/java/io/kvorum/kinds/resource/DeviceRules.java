@@ -2,9 +2,9 @@ package io.kvorum.kinds.resource;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.cel.CompilationFailed;
 import io.kvorum.cel.DeviceExpression;
-import io.kvorum.cel.ExpressionRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Locale;
@@ -32,7 +32,7 @@ final class DeviceRules {
 
     private DeviceRules() {}
 
-    static void deviceClass(ObjectNode object, Problems problems) {
+    static void deviceClass(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         selectors(spec.get("selectors"));
         list(spec.get("config"), MAX_ITEMS, DeviceRules::configuration);
@@ -66,7 +66,7 @@ final class DeviceRules {
             if (expression.maxBytes(MAX_EXPRESSION_BYTES)) {
                 DeviceExpression.compile(expression.text()).checkNew();
             }
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             expression.invalid(String.valueOf(e.getMessage()));
         }
     }

@@ -1,8 +1,8 @@
 package io.kvorum.kinds.resource;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -35,8 +35,8 @@ public final class ResourceClaim implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name().text(state(row)).age(),
                 Column.named(),
                 Column.text("State", "Whether the claim is allocated and reserved."),

@@ -1,7 +1,7 @@
 package io.kvorum.kinds.resource;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -32,7 +32,7 @@ public final class ResourceClaimTemplate implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(row -> row.name().age(), Column.named(), Column.age());
+    public TableLayout columns() {
+        return TableLayout.of(row -> row.name().age(), Column.named(), Column.age());
     }
 }

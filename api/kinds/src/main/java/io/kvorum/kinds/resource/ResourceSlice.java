@@ -2,7 +2,7 @@ package io.kvorum.kinds.resource;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -36,8 +36,8 @@ public final class ResourceSlice implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name()
                         .text(Tree.text(row.object(), "spec", "nodeName"))
                         .text(Tree.text(row.object(), "spec", "driver"))

@@ -2,8 +2,8 @@ package io.kvorum.kinds.resource;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,7 +25,7 @@ final class SliceRules {
 
     private SliceRules() {}
 
-    static void check(ObjectNode object, Problems problems) {
+    static void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         DeviceRules.driver(spec.get("driver"));
         DeviceRules.pool(spec.get("pool", "name"));

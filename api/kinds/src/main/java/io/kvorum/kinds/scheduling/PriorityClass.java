@@ -1,8 +1,8 @@
 package io.kvorum.kinds.scheduling;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -46,8 +46,8 @@ public final class PriorityClass implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 PriorityClass::cells,
                 Column.named(),
                 Column.number("Value", "The priority of its pods."),

@@ -3,8 +3,8 @@ package io.kvorum.kinds.storage;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -39,10 +39,10 @@ final class ClassRules {
         }
     }
 
-    static void forbidUpdates(ObjectNode object, ObjectNode before, List<String> fields, Problems problems) {
+    static void forbidUpdates(ObjectNode object, ObjectNode before, List<String> fields, ValidationErrors problems) {
         for (String name : fields) {
             if (!Tree.at(object, name).equals(Tree.at(before, name))) {
-                problems.forbidden(Place.of(name), "updates to %s are forbidden.".formatted(name));
+                problems.forbidden(ValidationPath.of(name), "updates to %s are forbidden.".formatted(name));
             }
         }
     }

@@ -6,8 +6,8 @@ import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -51,8 +51,8 @@ public final class CsiDriver implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 CsiDriver::cells,
                 Column.named(),
                 Column.flag("AttachRequired", "Whether volumes are attached before they are mounted."),

@@ -3,7 +3,7 @@ package io.kvorum.kinds.storage;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +16,7 @@ final class CsiDriverRules implements KindRules {
     private static final long MIN_UPDATE_PERIOD_SECONDS = 10;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("fsGroupPolicy").oneOfIfPresent(List.of("File", "None", "ReadWriteOnceWithFSType"));
         Field modes = spec.get("volumeLifecycleModes");
@@ -49,7 +49,7 @@ final class CsiDriverRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("attachRequired")
                 .reportedAt("spec.attachedRequired")

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.volume.VolumeSourceRules;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ final class CsiNodeRules implements KindRules {
     private static final int MAX_NODE_ID_LENGTH = 256;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Set<String> names = new HashSet<>();
         for (Field driver : Field.root(object, problems).get("spec", "drivers").items()) {
             Field name = driver.get("name");
@@ -48,7 +48,7 @@ final class CsiNodeRules implements KindRules {
 
     /** Drivers may be added and removed, but only the allocatable count of a registered driver may change. */
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Map<String, ObjectNode> stored = new HashMap<>();
         Tree.objects(before, "spec", "drivers").forEach(driver -> stored.put(Tree.text(driver, "name"), driver));
         Field drivers = Field.root(object, problems).get("spec", "drivers");
@@ -57,7 +57,7 @@ final class CsiNodeRules implements KindRules {
             if (old != null
                     && !(driver.get("nodeID").is(Tree.text(old, "nodeID"))
                             && driver.get("topologyKeys").texts().equals(Tree.texts(old, "topologyKeys")))) {
-                driver.reportedAt(drivers).invalid(Problems.IMMUTABLE);
+                driver.reportedAt(drivers).invalid(ValidationErrors.IMMUTABLE);
             }
         }
     }

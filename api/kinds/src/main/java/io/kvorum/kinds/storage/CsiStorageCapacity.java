@@ -4,9 +4,9 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.DeprecatedNodeLabels;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -35,16 +35,17 @@ public final class CsiStorageCapacity implements Kind {
 
     private static final class Rules implements KindRules {
         @Override
-        public void check(ObjectNode object, Problems problems) {
+        public void check(ObjectNode object, ValidationErrors problems) {
             Field capacity = Field.root(object, problems);
             SelectorRules.labels(capacity.get("nodeTopology"));
             capacity.get("storageClassName").check(Names::dns1123Subdomain);
-            ResourceRules.notNegative(Place.of("capacity"), Tree.text(object, "capacity"), problems);
+            ResourceRules.notNegative(ValidationPath.of("capacity"), Tree.text(object, "capacity"), problems);
         }
 
         @Override
         public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
-            DeprecatedNodeLabels.warnOfSelector(Tree.at(object, "nodeTopology"), Place.of("nodeTopology"), warnings);
+            DeprecatedNodeLabels.warnOfSelector(
+                    Tree.at(object, "nodeTopology"), ValidationPath.of("nodeTopology"), warnings);
         }
     }
 }

@@ -3,8 +3,8 @@ package io.kvorum.kinds.storage;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -40,8 +40,8 @@ public final class StorageClass implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 StorageClass::cells,
                 Column.named(),
                 Column.text("Provisioner", "The provisioner of the volumes."),

@@ -3,7 +3,7 @@ package io.kvorum.kinds.storage;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.DeprecatedNodeLabels;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates StorageClasses. */
 final class StorageClassRules implements KindRules {
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field storageClass = Field.root(object, problems);
         ClassRules.driver(storageClass.get("provisioner"));
         ClassRules.parameters(storageClass.get("parameters"), true);
@@ -55,14 +55,15 @@ final class StorageClassRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         ClassRules.forbidUpdates(object, before, List.of("parameters", "provisioner", "reclaimPolicy"), problems);
     }
 
     @Override
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
-        for (Field term :
-                Field.root(object, new Problems()).get("allowedTopologies").items()) {
+        for (Field term : Field.root(object, new ValidationErrors())
+                .get("allowedTopologies")
+                .items()) {
             for (Field expression : term.get("matchLabelExpressions").items()) {
                 DeprecatedNodeLabels.warn(
                         expression.get("key").place(), expression.get("key").text(), warnings);

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.volume.PersistentVolumeRules;
 import io.kvorum.kinds.core.volume.VolumeSourceRules;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ final class VolumeAttachmentRules implements KindRules {
     private static final int MAX_MESSAGE_BYTES = 1024;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         spec.get("attacher").require();
         spec.get("nodeName").check(Names::dns1123Subdomain);
@@ -37,14 +37,14 @@ final class VolumeAttachmentRules implements KindRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         VolumeSourceRules.driverName(spec.get("attacher"));
         spec.get("source", "persistentVolumeName").checkIfPresent(Names::dns1123Subdomain);
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         Field metadata = status.get("attachmentMetadata");
         long bytes = Tree.textMap(metadata.value()).entrySet().stream()

@@ -1,11 +1,11 @@
 package io.kvorum.kinds.storage;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.List;
@@ -25,8 +25,8 @@ public final class VolumeAttributesClass implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 row -> row.name().text(Tree.text(row.object(), "driverName")).age(),
                 Column.named(),
                 Column.text("DriverName", "Name of the CSI driver."),
@@ -35,7 +35,7 @@ public final class VolumeAttributesClass implements Kind {
 
     private static final class Rules implements KindRules {
         @Override
-        public void check(ObjectNode object, Problems problems) {
+        public void check(ObjectNode object, ValidationErrors problems) {
             Field attributesClass = Field.root(object, problems);
             ClassRules.driver(attributesClass.get("driverName"));
             if (attributesClass.get("parameters").isEmpty()) {
@@ -45,7 +45,7 @@ public final class VolumeAttributesClass implements Kind {
         }
 
         @Override
-        public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+        public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
             ClassRules.forbidUpdates(object, before, List.of("driverName", "parameters"), problems);
         }
     }

@@ -2,11 +2,11 @@ package io.kvorum.kinds.custom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Encoding;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.kinds.CustomResource;
 import io.kvorum.kinds.Defaults;
@@ -30,7 +30,7 @@ final class CustomKindTest {
                  'names':{'plural':'tills','kind':'Till'},'versions':[{'name':'v1','served':true,'storage':true,
                  'schema':{'openAPIV3Schema':{'type':'object','properties':{'spec':{'type':'object','properties':{'a':%s}}}}}}]}}""".formatted(more, ofSpec));
         return new Definition(definition)
-                .resources(new Patterns(), (objects, _) -> objects)
+                .resources(new RegexCache(), (objects, _) -> objects)
                 .getFirst();
     }
 
@@ -43,7 +43,7 @@ final class CustomKindTest {
                  'properties':{'spec':{'type':'object','properties':{'a':{'type':'string'}}}}}}}]}}""");
         var reads = new AtomicInteger();
         CustomResource resource = new Definition(Definition.outline(whole.deepCopy()))
-                .resources(new Patterns(), (objects, _) -> objects, () -> {
+                .resources(new RegexCache(), (objects, _) -> objects, () -> {
                     reads.incrementAndGet();
                     return whole;
                 })
@@ -67,7 +67,7 @@ final class CustomKindTest {
                 .decode(
                         json.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
                         Encoding.JSON,
-                        Target.of(resource.type()),
+                        DecodeTarget.of(resource.type()),
                         FieldValidation.IGNORE)
                 .object();
         Defaults.apply(resource.type(), resource.kind(), object);

@@ -3,16 +3,16 @@ package io.kvorum.kinds.custom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.Samples;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class StructuralSchemaTest {
     private static String problems(String schema) {
-        Problems problems = new Problems();
-        SchemaDefinition.check(Field.of(Samples.json(schema), Place.of("s"), problems), false);
+        ValidationErrors problems = new ValidationErrors();
+        SchemaDefinition.check(Field.of(Samples.json(schema), ValidationPath.of("s"), problems), false);
         return String.join(
                 "; ",
                 problems.causes().stream()

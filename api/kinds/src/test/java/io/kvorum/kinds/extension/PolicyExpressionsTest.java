@@ -2,8 +2,8 @@ package io.kvorum.kinds.extension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.cel.Budget;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.cel.LazyValues;
 import io.kvorum.cel.ValueType;
@@ -30,14 +30,14 @@ class PolicyExpressionsTest {
                 ValueType.ANY.read(Samples.json("{'metadata':{'uid':'a'}}")),
                 "variables",
                 new LazyValues(_ -> 1L));
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
 
         PolicyExpressions compiled = PolicyExpressions.of(policy, problems);
 
         assertThat(problems.causes())
                 .extracting(cause -> cause.field())
                 .containsExactly("spec.validations[0].expression");
-        assertThat(compiled.validations().getFirst().test().isTrue(values, Budget.ofRequest()))
+        assertThat(compiled.validations().getFirst().test().isTrue(values, CostBudget.ofRequest()))
                 .isTrue();
     }
 }

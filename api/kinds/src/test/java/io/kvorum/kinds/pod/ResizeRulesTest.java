@@ -3,7 +3,7 @@ package io.kvorum.kinds.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -23,12 +23,12 @@ final class ResizeRulesTest {
     }
 
     private static List<String> resize(ObjectNode before, ObjectNode after) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         ResizeRules.check(after, before, problems);
         return texts(problems);
     }
 
-    private static List<String> texts(Problems problems) {
+    private static List<String> texts(ValidationErrors problems) {
         return problems.causes().stream()
                 .map(cause -> cause.field() + ": " + cause.message())
                 .toList();
@@ -85,7 +85,7 @@ final class ResizeRulesTest {
 
     @Test
     void aResizePolicyNamesCpuOrMemoryOnce() {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         JsonNode container = read("""
                     {'resizePolicy':[
                      {'resourceName':'cpu','restartPolicy':'NotRequired'},

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.ObjectMapper;
@@ -14,9 +14,9 @@ final class RestartPolicyRulesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static List<String> problems(String container) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         RestartPolicyRules.check(
-                Field.of(JSON.readTree(container.replace('\'', '"')), Place.of("container"), problems));
+                Field.of(JSON.readTree(container.replace('\'', '"')), ValidationPath.of("container"), problems));
         return problems.causes().stream().map(Cause::message).toList();
     }
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code attach}: attaches to a container's main process. With a terminal, ctrl-p ctrl-q detaches. */
 @Command(name = "attach", customSynopsis = "CONTAINER-ID", description = "Attach to a running container")
-final class AttachCommand extends Act {
+final class AttachCommand extends Subcommand {
     @Option(
             names = {"-t", "--tty"},
             description = "Allocate a pseudo-TTY")

@@ -26,14 +26,14 @@ public final class CommandTree {
     public static void run(
             List<String> arguments, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err)
             throws InterruptedException {
-        Root root = new Root();
+        RootCommand root = new RootCommand();
         try (Session session = new Session(root::flags, environment, in, out, err)) {
             boolean all = arguments.isEmpty() || WITH_ALL.contains(arguments.getFirst());
             CommandLine line = build(root, session, name -> all || arguments.contains(name));
             CommandLine leaf = parse(line, arguments, err);
             if (root.isVersionWanted()) {
                 out.println("crictl version " + VERSION);
-            } else if (leaf.isUsageHelpRequested() || !(leaf.getCommand() instanceof Act act)) {
+            } else if (leaf.isUsageHelpRequested() || !(leaf.getCommand() instanceof Subcommand act)) {
                 HelpPage.print(leaf.getParent() == null ? everything(session) : leaf, out);
             } else {
                 act.act();
@@ -43,7 +43,7 @@ public final class CommandTree {
 
     /** The tree with every command, for help and completion. */
     static CommandLine everything(Session session) {
-        return build(new Root(), session, name -> true);
+        return build(new RootCommand(), session, name -> true);
     }
 
     private static CommandLine parse(CommandLine line, List<String> arguments, PrintStream err) {
@@ -60,7 +60,7 @@ public final class CommandTree {
         }
     }
 
-    private static CommandLine build(Root root, Session session, Predicate<String> wanted) {
+    private static CommandLine build(RootCommand root, Session session, Predicate<String> wanted) {
         CommandLine line = new CommandLine(root);
         line.addMixin("help", new HelpFlag());
         acts().forEach((name, maker) -> {
@@ -90,8 +90,8 @@ public final class CommandTree {
         };
     }
 
-    private static Map<String, Function<Session, Act>> acts() {
-        Map<String, Function<Session, Act>> acts = new LinkedHashMap<>();
+    private static Map<String, Function<Session, Subcommand>> acts() {
+        Map<String, Function<Session, Subcommand>> acts = new LinkedHashMap<>();
         acts.put("attach", AttachCommand::new);
         acts.put("completion", CompletionCommand::new);
         acts.put("config", ConfigCommand::new);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
             "source <(crictl completion zsh)",
             "crictl completion fish | source"
         })
-final class CompletionCommand extends Act {
+final class CompletionCommand extends Subcommand {
     CompletionCommand(Session session) {
         super(session);
     }

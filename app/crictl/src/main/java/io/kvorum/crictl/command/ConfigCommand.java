@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "Options: runtime-endpoint, image-endpoint, timeout, debug, pull-image-on-create,",
             "disable-pull-on-run, max-retries"
         })
-final class ConfigCommand extends Act {
+final class ConfigCommand extends Subcommand {
     @Option(names = "--get", description = "Show the option value")
     private String shown = "";
 

@@ -21,7 +21,7 @@ final class ConfigDocuments {
     static PodSandboxConfig pod(Path file) {
         PodSandboxConfig.Builder config = PodSandboxConfig.newBuilder();
         fill(config, file);
-        Act.demand(
+        Subcommand.demand(
                 !config.getMetadata().getName().isEmpty()
                         && !config.getMetadata().getNamespace().isEmpty(),
                 "%s: metadata needs a name and a namespace".formatted(file));
@@ -34,8 +34,9 @@ final class ConfigDocuments {
     static ContainerConfig container(Path file) {
         ContainerConfig.Builder config = ContainerConfig.newBuilder();
         fill(config, file);
-        Act.demand(!config.getMetadata().getName().isEmpty(), "%s: name is not in metadata".formatted(file));
-        Act.demand(!config.getImage().getImage().isEmpty(), "%s: image field is not set in image".formatted(file));
+        Subcommand.demand(!config.getMetadata().getName().isEmpty(), "%s: name is not in metadata".formatted(file));
+        Subcommand.demand(
+                !config.getImage().getImage().isEmpty(), "%s: image field is not set in image".formatted(file));
         if (config.getImage().getUserSpecifiedImage().isEmpty()) {
             config.getImageBuilder().setUserSpecifiedImage(config.getImage().getImage());
         }
@@ -43,7 +44,7 @@ final class ConfigDocuments {
     }
 
     private static void fill(Message.Builder config, Path file) {
-        Act.demand(Files.exists(file), "config at %s not found".formatted(file));
+        Subcommand.demand(Files.exists(file), "config at %s not found".formatted(file));
         try {
             Object tree = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
             if (!(tree instanceof Map<?, ?> fields)) {

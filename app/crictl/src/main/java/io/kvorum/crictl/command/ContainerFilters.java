@@ -38,7 +38,7 @@ final class ContainerFilters {
     }
 
     ContainerQuery query(String state, boolean all) {
-        Map<String, String> wanted = Act.labels(labels);
+        Map<String, String> wanted = Subcommand.labels(labels);
         int most = last > 0 ? last : latest ? 1 : Integer.MAX_VALUE;
         return new ContainerQuery("", pod, name, "", image, state, wanted, all || latest || last > 0, most);
     }

@@ -5,8 +5,8 @@ import io.kvorum.cri.runtime.ContainerFilter;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStateValue;
 import io.kvorum.cri.runtime.Image;
+import io.kvorum.crictl.session.EtcdPseudoContainer;
 import io.kvorum.crictl.session.Failure;
-import io.kvorum.crictl.session.ServerEtcd;
 import io.kvorum.crictl.session.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,7 +49,10 @@ record ContainerQuery(
         Pattern names = Patterns.of(name);
         Pattern namespaces = Patterns.of(namespace);
         List<Container> found = new ArrayList<>(fromRuntime(session));
-        session.etcd().filter(this::meetsEtcd).map(ServerEtcd::container).ifPresent(found::add);
+        session.etcd()
+                .filter(this::meetsEtcd)
+                .map(EtcdPseudoContainer::container)
+                .ifPresent(found::add);
         return found.stream()
                 .filter(each -> names.matcher(each.getMetadata().getName()).find())
                 .filter(each -> namespaces
@@ -102,12 +105,14 @@ record ContainerQuery(
     }
 
     /** Applies the filter as the runtime would. */
-    private boolean meetsEtcd(ServerEtcd etcd) {
+    private boolean meetsEtcd(EtcdPseudoContainer etcd) {
         Container container = etcd.container();
         return (id.isEmpty() || etcd.isNamedBy(id))
                 && (pod.isEmpty() || etcd.isPodNamedBy(pod))
                 && wantedState().map(container.getState()::equals).orElse(true)
                 && container.getLabelsMap().entrySet().containsAll(labels.entrySet())
-                && (image.isEmpty() || image.equals(ServerEtcd.IMAGE) || image.startsWith(ServerEtcd.IMAGE + ":"));
+                && (image.isEmpty()
+                        || image.equals(EtcdPseudoContainer.IMAGE)
+                        || image.startsWith(EtcdPseudoContainer.IMAGE + ":"));
     }
 }

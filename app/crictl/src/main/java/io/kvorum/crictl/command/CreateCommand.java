@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
         name = "create",
         customSynopsis = "POD container-config.[json|yaml] pod-config.[json|yaml]",
         description = "Create a new container")
-final class CreateCommand extends Act {
+final class CreateCommand extends Subcommand {
     @Mixin
     private CreateFlags flags = new CreateFlags();
 

@@ -30,7 +30,7 @@ final class CreateFlags {
 
     /** Creates a container in the pod and returns its ID. */
     String create(Session session, String podId, Path containerFile, PodSandboxConfig pod, boolean usuallyPulls) {
-        Act.demand(!noPull || !withPull, "conflict: no-pull and with-pull are both set");
+        Subcommand.demand(!noPull || !withPull, "conflict: no-pull and with-pull are both set");
         ContainerConfig config = ConfigDocuments.container(containerFile);
         if (withPull || (usuallyPulls && !noPull)) {
             session.notices()

@@ -3,8 +3,8 @@ package io.kvorum.crictl.command;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ExecRequest;
 import io.kvorum.cri.runtime.ExecSyncResponse;
+import io.kvorum.crictl.session.EtcdPseudoContainer;
 import io.kvorum.crictl.session.Failure;
-import io.kvorum.crictl.session.ServerEtcd;
 import io.kvorum.crictl.session.Session;
 import io.kvorum.crictl.stream.RawTerminal;
 import io.kvorum.crictl.stream.RemoteCommand;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "Omit the CONTAINER-ID if you select containers with one of these flags:",
             "--image, --label, --last, --latest, --name, --pod, --state"
         })
-final class ExecCommand extends Act {
+final class ExecCommand extends Subcommand {
     /** The timeout of a synchronous command that sets none. */
     private static final Duration LONGEST = Duration.ofHours(1);
 
@@ -120,7 +120,7 @@ final class ExecCommand extends Act {
     }
 
     private int in(String id, List<String> command) throws InterruptedException {
-        Optional<ServerEtcd> etcd = etcdNamed(id);
+        Optional<EtcdPseudoContainer> etcd = etcdNamed(id);
         if (etcd.isPresent()) {
             return etcd.get().exec(command, session.environment(), session.in(), session.out(), session.err());
         }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code help}: lists the commands, or explains one. */
 @Command(name = "help", customSynopsis = "[command]", description = "Shows a list of commands or help for one command")
-final class HelpCommand extends Act {
+final class HelpCommand extends Subcommand {
     HelpCommand(Session session) {
         super(session);
     }

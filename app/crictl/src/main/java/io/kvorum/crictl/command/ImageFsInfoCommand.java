@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code imagefsinfo}: shows the disk usage of images. */
 @Command(name = "imagefsinfo", description = "Return image filesystem info")
-final class ImageFsInfoCommand extends Act {
+final class ImageFsInfoCommand extends Subcommand {
     @Option(
             names = {"-o", "--output"},
             description = "Output format, One of: json|yaml|table (default: json)")

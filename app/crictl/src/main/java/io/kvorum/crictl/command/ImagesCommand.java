@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code images}: lists images. */
 @Command(name = "images", customSynopsis = "[REPOSITORY[:TAG]]", description = "List images")
-final class ImagesCommand extends Act {
+final class ImagesCommand extends Subcommand {
     @Option(
             names = {"-v", "--verbose"},
             description = "Show verbose info for images")

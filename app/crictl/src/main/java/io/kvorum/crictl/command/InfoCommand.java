@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code info}: shows the runtime's status and configuration. */
 @Command(name = "info", description = "Display information of the container runtime")
-final class InfoCommand extends Act {
+final class InfoCommand extends Subcommand {
     @Option(
             names = {"-o", "--output"},
             description = "Output format, One of: json|yaml (default: json)")

@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
         name = "inspect",
         customSynopsis = "CONTAINER-ID [CONTAINER-ID...]",
         description = "Display the status of one or more containers")
-final class InspectCommand extends Act {
+final class InspectCommand extends Subcommand {
     @Mixin
     private ContainerFilters filters = new ContainerFilters();
 

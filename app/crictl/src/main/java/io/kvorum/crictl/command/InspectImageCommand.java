@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         name = "inspecti",
         customSynopsis = "IMAGE-ID [IMAGE-ID...]",
         description = "Return the status of one or more images")
-final class InspectImageCommand extends Act {
+final class InspectImageCommand extends Subcommand {
     @Mixin
     private InspectFlags show = new InspectFlags();
 

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
         name = "inspectp",
         customSynopsis = "POD-ID [POD-ID...]",
         description = "Display the status of one or more pods")
-final class InspectPodCommand extends Act {
+final class InspectPodCommand extends Subcommand {
     @Mixin
     private PodFilters filters = new PodFilters();
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The command {@code logs}: prints a container's log. */
 @Command(name = "logs", customSynopsis = "CONTAINER-ID", description = "Fetch the logs of a container")
-final class LogsCommand extends Act {
+final class LogsCommand extends Subcommand {
     @Option(
             names = {"-f", "--follow"},
             description = "Follow log output")

@@ -4,8 +4,8 @@ import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.cri.runtime.PodSandboxFilter;
 import io.kvorum.cri.runtime.PodSandboxState;
 import io.kvorum.cri.runtime.PodSandboxStateValue;
+import io.kvorum.crictl.session.EtcdPseudoContainer;
 import io.kvorum.crictl.session.Failure;
-import io.kvorum.crictl.session.ServerEtcd;
 import io.kvorum.crictl.session.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,7 +45,10 @@ final class PodFilters {
         Pattern names = Patterns.of(name);
         Pattern namespaces = Patterns.of(namespace);
         List<PodSandbox> found = new ArrayList<>(fromRuntime(session, id));
-        session.etcd().filter(etcd -> meets(etcd, id)).map(ServerEtcd::pod).ifPresent(found::add);
+        session.etcd()
+                .filter(etcd -> meets(etcd, id))
+                .map(EtcdPseudoContainer::pod)
+                .ifPresent(found::add);
         return found.stream()
                 .filter(each -> names.matcher(each.getMetadata().getName()).find()
                         && namespaces.matcher(each.getMetadata().getNamespace()).find())
@@ -61,7 +64,7 @@ final class PodFilters {
             return List.of();
         }
         PodSandboxFilter.Builder filter =
-                PodSandboxFilter.newBuilder().setId(id).putAllLabelSelector(Act.labels(labels));
+                PodSandboxFilter.newBuilder().setId(id).putAllLabelSelector(Subcommand.labels(labels));
         wantedState()
                 .ifPresent(each ->
                         filter.setState(PodSandboxStateValue.newBuilder().setState(each)));
@@ -77,12 +80,12 @@ final class PodFilters {
         };
     }
 
-    private boolean meets(ServerEtcd etcd, String id) {
+    private boolean meets(EtcdPseudoContainer etcd, String id) {
         return (id.isEmpty() || etcd.isPodNamedBy(id))
                 && wantedState().map(etcd.pod().getState()::equals).orElse(true)
                 && etcd.pod()
                         .getLabelsMap()
                         .entrySet()
-                        .containsAll(Act.labels(labels).entrySet());
+                        .containsAll(Subcommand.labels(labels).entrySet());
     }
 }

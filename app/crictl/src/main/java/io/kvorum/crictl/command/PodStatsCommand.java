@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 
 /** The command {@code statsp}: shows the resource usage of pods. */
 @Command(name = "statsp", customSynopsis = "[ID]", description = "List pod resource usage statistics")
-final class PodStatsCommand extends Act {
+final class PodStatsCommand extends Subcommand {
     @Mixin
-    private Sampling sampling = new Sampling();
+    private StatsFlags sampling = new StatsFlags();
 
     @Option(names = "--id", description = "Filter by pod id")
     private String id = "";
@@ -71,7 +71,7 @@ final class PodStatsCommand extends Act {
                 table.row(
                         each.getAttributes().getMetadata().getName(),
                         HumanText.shortId(each.getAttributes().getId(), ""),
-                        Sampling.percent(earlier, each.getLinux().getCpu()),
+                        StatsFlags.percent(earlier, each.getLinux().getCpu()),
                         HumanText.size(
                                 each.getLinux().getMemory().getWorkingSetBytes().getValue()));
             }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code pods}: lists pods. */
 @Command(name = "pods", description = "List pods")
-final class PodsCommand extends Act {
+final class PodsCommand extends Subcommand {
     @Mixin
     private PodFilters filters = new PodFilters();
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "port-forward",
         customSynopsis = "POD-ID [LOCAL_PORT:]REMOTE_PORT [...]",
         description = "Forward local port to a pod")
-final class PortForwardCommand extends Act {
+final class PortForwardCommand extends Subcommand {
     @Option(
             names = {"-r", "--transport"},
             description = "Accepted for compatibility: the transport is always spdy")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code ps}: lists containers. */
 @Command(name = "ps", description = "List containers")
-final class PsCommand extends Act {
+final class PsCommand extends Subcommand {
     @Mixin
     private ContainerFilters filters = new ContainerFilters();
 

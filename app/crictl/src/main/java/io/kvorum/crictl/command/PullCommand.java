@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code pull}: pulls an image. */
 @Command(name = "pull", customSynopsis = "NAME[:TAG|@DIGEST]", description = "Pull an image from a registry")
-final class PullCommand extends Act {
+final class PullCommand extends Subcommand {
     @Mixin
     private PullFlags flags = new PullFlags();
 

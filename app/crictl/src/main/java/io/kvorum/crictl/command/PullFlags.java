@@ -60,7 +60,7 @@ final class PullFlags {
         }
         String pair = or(credentials, session, "CRICTL_CREDS");
         String encoded = or(auth, session, "CRICTL_AUTH");
-        Act.demand(pair.isEmpty() || encoded.isEmpty(), "both `--creds` and `--auth` are specified");
+        Subcommand.demand(pair.isEmpty() || encoded.isEmpty(), "both `--creds` and `--auth` are specified");
         if (!encoded.isEmpty()) {
             return Optional.of(AuthConfig.newBuilder().setAuth(encoded).build());
         }
@@ -68,7 +68,7 @@ final class PullFlags {
             return Optional.empty();
         }
         int colon = pair.indexOf(':');
-        Act.demand(colon != 0, "username can't be empty");
+        Subcommand.demand(colon != 0, "username can't be empty");
         return Optional.of(AuthConfig.newBuilder()
                 .setUsername(colon < 0 ? pair : pair.substring(0, colon))
                 .setPassword(colon < 0 ? "" : pair.substring(colon + 1))

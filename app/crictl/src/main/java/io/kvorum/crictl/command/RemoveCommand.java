@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code rm}: removes containers and their logs. */
 @Command(name = "rm", customSynopsis = "CONTAINER-ID [CONTAINER-ID...]", description = "Remove one or more containers")
-final class RemoveCommand extends Act {
+final class RemoveCommand extends Subcommand {
     @Option(
             names = {"-f", "--force"},
             description = "Force removal of the container, disregarding if running")

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         customSynopsis = "IMAGE-ID [IMAGE-ID...]",
         description = "Remove one or more images",
         footer = "Removing an image by one tag removes all of its tags.")
-final class RemoveImageCommand extends Act {
+final class RemoveImageCommand extends Subcommand {
     @Option(
             names = {"-a", "--all"},
             description = "Remove all images")

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code rmp}: removes pods. */
 @Command(name = "rmp", customSynopsis = "POD-ID [POD-ID...]", description = "Remove one or more pods")
-final class RemovePodCommand extends Act {
+final class RemovePodCommand extends Subcommand {
     @Option(
             names = {"-f", "--force"},
             description = "Force removal of the pod sandbox, disregarding if running")

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         name = "run",
         customSynopsis = "container-config.[json|yaml] pod-config.[json|yaml]",
         description = "Run a new container inside a sandbox")
-final class RunCommand extends Act {
+final class RunCommand extends Subcommand {
     @Mixin
     private CreateFlags flags = new CreateFlags();
 

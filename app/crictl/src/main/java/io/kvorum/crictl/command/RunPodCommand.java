@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code runp}: creates a pod sandbox. */
 @Command(name = "runp", customSynopsis = "pod-config.[json|yaml]", description = "Run a new pod")
-final class RunPodCommand extends Act {
+final class RunPodCommand extends Subcommand {
     @Option(
             names = {"-r", "--runtime"},
             description = "Runtime handler to use")

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
         name = "start",
         customSynopsis = "CONTAINER-ID [CONTAINER-ID...]",
         description = "Start one or more created containers")
-final class StartCommand extends Act {
+final class StartCommand extends Subcommand {
     StartCommand(Session session) {
         super(session);
     }

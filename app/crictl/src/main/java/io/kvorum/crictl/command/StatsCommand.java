@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 
 /** The command {@code stats}: shows the resource usage of containers. */
 @Command(name = "stats", customSynopsis = "[ID]", description = "List container(s) resource usage statistics")
-final class StatsCommand extends Act {
+final class StatsCommand extends Subcommand {
     @Mixin
-    private Sampling sampling = new Sampling();
+    private StatsFlags sampling = new StatsFlags();
 
     @Option(
             names = {"-a", "--all"},
@@ -81,7 +81,7 @@ final class StatsCommand extends Act {
                 table.row(
                         HumanText.shortId(each.getAttributes().getId(), ""),
                         each.getAttributes().getMetadata().getName(),
-                        Sampling.percent(earlier, each.getCpu()),
+                        StatsFlags.percent(earlier, each.getCpu()),
                         HumanText.size(each.getMemory().getWorkingSetBytes().getValue()),
                         HumanText.size(each.getWritableLayer().getUsedBytes().getValue()),
                         Long.toUnsignedString(

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         name = "stop",
         customSynopsis = "CONTAINER-ID [CONTAINER-ID...]",
         description = "Stop one or more running containers")
-final class StopCommand extends Act {
+final class StopCommand extends Subcommand {
     @Option(
             names = {"-t", "--timeout"},
             description = "Seconds to wait to kill the container after a graceful stop is requested")

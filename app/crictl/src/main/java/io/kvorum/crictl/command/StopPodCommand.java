@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code stopp}: stops pods. */
 @Command(name = "stopp", customSynopsis = "POD-ID [POD-ID...]", description = "Stop one or more running pods")
-final class StopPodCommand extends Act {
+final class StopPodCommand extends Subcommand {
     StopPodCommand(Session session) {
         super(session);
     }

@@ -8,6 +8,7 @@ final class TemplateFlag {
     private String template = "";
 
     void demandNone() {
-        Act.demand(template.isEmpty(), "--template is not supported by the bundled crictl: use --output json and jq");
+        Subcommand.demand(
+                template.isEmpty(), "--template is not supported by the bundled crictl: use --output json and jq");
     }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "update",
         customSynopsis = "CONTAINER-ID [CONTAINER-ID...]",
         description = "Update one or more running containers")
-final class UpdateCommand extends Act {
+final class UpdateCommand extends Subcommand {
     @Option(
             names = "--cpu-period",
             description = "CPU CFS period to be used for hardcapping (in usecs). 0 to use system default")

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code version}: shows the runtime's name and version. */
 @Command(name = "version", description = "Display runtime version information")
-final class VersionCommand extends Act {
+final class VersionCommand extends Subcommand {
     VersionCommand(Session session) {
         super(session);
     }

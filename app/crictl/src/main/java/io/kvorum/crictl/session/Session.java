@@ -1,7 +1,7 @@
 package io.kvorum.crictl.session;
 
 import io.kvorum.cri.CriClient;
-import io.kvorum.cri.RuntimeSocket;
+import io.kvorum.cri.RuntimeChannel;
 import io.kvorum.etcdctl.wire.UnixChannel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +25,7 @@ public final class Session implements AutoCloseable {
     private @Nullable CriClient runtime;
     private @Nullable CriClient images;
     private boolean etcdSought;
-    private Optional<ServerEtcd> etcd = Optional.empty();
+    private Optional<EtcdPseudoContainer> etcd = Optional.empty();
 
     public Session(
             Supplier<Settings.Flags> flags,
@@ -78,7 +78,7 @@ public final class Session implements AutoCloseable {
         endpoint.obstacle().ifPresent(obstacle -> {
             throw new Failure(obstacle);
         });
-        RuntimeSocket streams = new RuntimeSocket(endpoint.socket());
+        RuntimeChannel streams = new RuntimeChannel(endpoint.socket());
         try {
             UnixChannel channel = UnixChannel.open(endpoint.socket(), streams);
             return new CriClient(channel, () -> {
@@ -91,9 +91,9 @@ public final class Session implements AutoCloseable {
     }
 
     /** The embedded etcd; empty on a node without one. */
-    public Optional<ServerEtcd> etcd() {
+    public Optional<EtcdPseudoContainer> etcd() {
         if (!etcdSought) {
-            etcd = ServerEtcd.find(DataFolder.of(environment));
+            etcd = EtcdPseudoContainer.find(DataDirectory.of(environment));
             etcdSought = true;
         }
         return etcd;
@@ -115,8 +115,8 @@ public final class Session implements AutoCloseable {
         return err;
     }
 
-    public Notices notices() {
-        return new Notices(err);
+    public StderrLog notices() {
+        return new StderrLog(err);
     }
 
     public InstantSource clock() {

@@ -50,7 +50,7 @@ public record Settings(
             }
             return file;
         }
-        Path own = DataFolder.of(environment).resolve("agent/etc/crictl.yaml");
+        Path own = DataDirectory.of(environment).resolve("agent/etc/crictl.yaml");
         return Files.isReadable(own) ? own : SYSTEM_FILE;
     }
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code alarm disarm}: disarms all alarms. */
 @Command(name = "disarm", customSynopsis = "alarm disarm", description = "Disarms all alarms")
-final class AlarmDisarmCommand extends Act {
+final class AlarmDisarmCommand extends Subcommand {
     AlarmDisarmCommand(Session session) {
         super(session);
     }

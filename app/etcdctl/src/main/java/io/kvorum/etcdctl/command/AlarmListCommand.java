@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code alarm list}: lists all alarms. */
 @Command(name = "list", customSynopsis = "alarm list", description = "Lists all alarms")
-final class AlarmListCommand extends Act {
+final class AlarmListCommand extends Subcommand {
     AlarmListCommand(Session session) {
         super(session);
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code auth disable}: disables authentication. */
 @Command(name = "disable", customSynopsis = "auth disable", description = "Disables authentication")
-final class AuthDisableCommand extends Act {
+final class AuthDisableCommand extends Subcommand {
     AuthDisableCommand(Session session) {
         super(session);
     }

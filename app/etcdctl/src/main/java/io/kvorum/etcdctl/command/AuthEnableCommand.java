@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code auth enable}: enables authentication. */
 @Command(name = "enable", customSynopsis = "auth enable", description = "Enables authentication")
-final class AuthEnableCommand extends Act {
+final class AuthEnableCommand extends Subcommand {
     AuthEnableCommand(Session session) {
         super(session);
     }

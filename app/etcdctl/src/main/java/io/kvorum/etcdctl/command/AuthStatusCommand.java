@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code auth status}: returns authentication status. */
 @Command(name = "status", customSynopsis = "auth status", description = "Returns authentication status")
-final class AuthStatusCommand extends Act {
+final class AuthStatusCommand extends Subcommand {
     AuthStatusCommand(Session session) {
         super(session);
     }

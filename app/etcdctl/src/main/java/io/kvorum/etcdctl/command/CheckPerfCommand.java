@@ -11,7 +11,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
-import io.kvorum.etcdctl.wire.Wire;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "perf",
         customSynopsis = "check perf [options]",
         description = "Check the performance of the etcd cluster")
-final class CheckPerfCommand extends Act {
+final class CheckPerfCommand extends Subcommand {
     private static final int KEY_BYTES = 10;
     private static final int VALUE_BYTES = 1024;
     private static final double SLOWEST_SECONDS = 0.5;
@@ -66,14 +66,14 @@ final class CheckPerfCommand extends Act {
     @Override
     void act() throws InterruptedException {
         PerformanceLoad wanted = PerformanceLoad.of(load);
-        Span span = Span.prefix(ByteString.copyFromUtf8(prefix));
+        KeyRangeArguments span = KeyRangeArguments.prefix(ByteString.copyFromUtf8(prefix));
         refuseUsedPrefix(span);
         Delays delays = write(wanted);
         cleanUp(span);
         judge(wanted, delays);
     }
 
-    private void refuseUsedPrefix(Span span) {
+    private void refuseUsedPrefix(KeyRangeArguments span) {
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(span.key())
                 .setRangeEnd(span.end())
@@ -126,7 +126,7 @@ final class CheckPerfCommand extends Act {
         }
     }
 
-    private void cleanUp(Span span) {
+    private void cleanUp(KeyRangeArguments span) {
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(span.key())
                 .setRangeEnd(span.end())
@@ -143,7 +143,7 @@ final class CheckPerfCommand extends Act {
         }
         if (defragments) {
             for (String endpoint : session.flags().endpoints()) {
-                try (Wire wire = session.connect(List.of(endpoint))) {
+                try (EtcdConnection wire = session.connect(List.of(endpoint))) {
                     var _ = wire.write(
                             channel -> maintenance(channel).defragment(DefragmentRequest.getDefaultInstance()));
                     session.out().println("Defragmented \"" + endpoint + "\"");

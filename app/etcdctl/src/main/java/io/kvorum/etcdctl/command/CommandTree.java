@@ -24,12 +24,12 @@ public final class CommandTree {
     public static int run(
             List<String> arguments, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err)
             throws StatusException, InterruptedException {
-        Root root = new Root(environment);
+        RootCommand root = new RootCommand(environment);
         try (Session session = new Session(root, environment, in, out, err, arguments)) {
             boolean all = arguments.stream().anyMatch(WITH_ALL::contains);
             CommandLine line = build(root, session, name -> all || arguments.contains(name));
             CommandLine leaf = parse(line, arguments, err);
-            if (leaf.isUsageHelpRequested() || !(leaf.getCommand() instanceof Act act)) {
+            if (leaf.isUsageHelpRequested() || !(leaf.getCommand() instanceof Subcommand act)) {
                 HelpPage.print(leaf.getParent() == null ? everything(root, session) : leaf, out);
                 return 0;
             }
@@ -39,7 +39,7 @@ public final class CommandTree {
     }
 
     /** The tree with every command, for help and completion. */
-    static CommandLine everything(Root root, Session session) {
+    static CommandLine everything(RootCommand root, Session session) {
         return build(root, session, name -> true);
     }
 
@@ -63,20 +63,20 @@ public final class CommandTree {
         }
     }
 
-    private static CommandLine build(Root root, Session session, Predicate<String> wanted) {
+    private static CommandLine build(RootCommand root, Session session, Predicate<String> wanted) {
         CommandLine line = new CommandLine(root);
         single().forEach((name, maker) -> {
             if (wanted.test(name)) {
                 line.addSubcommand(name, maker.apply(session));
             }
         });
-        for (Group group : Group.values()) {
+        for (CommandGroup group : CommandGroup.values()) {
             if (wanted.test(group.label())) {
                 CommandLine under = new CommandLine(group.command());
                 members(group).forEach((name, maker) -> {
                     CommandLine act = new CommandLine(maker.apply(session));
                     // the command is rejected before its flags are validated
-                    boolean refuses = group == Group.SNAPSHOT && name.equals("restore");
+                    boolean refuses = group == CommandGroup.SNAPSHOT && name.equals("restore");
                     under.addSubcommand(name, act.setUnmatchedArgumentsAllowed(refuses));
                 });
                 line.addSubcommand(group.label(), under);
@@ -85,8 +85,8 @@ public final class CommandTree {
         return GoFlagSyntax.applyTo(line);
     }
 
-    private static Map<String, Function<Session, Act>> single() {
-        Map<String, Function<Session, Act>> acts = new LinkedHashMap<>();
+    private static Map<String, Function<Session, Subcommand>> single() {
+        Map<String, Function<Session, Subcommand>> acts = new LinkedHashMap<>();
         acts.put("get", GetCommand::new);
         acts.put("put", PutCommand::new);
         acts.put("del", DelCommand::new);
@@ -103,8 +103,8 @@ public final class CommandTree {
         return acts;
     }
 
-    private static Map<String, Function<Session, Act>> members(Group group) {
-        Map<String, Function<Session, Act>> acts = new LinkedHashMap<>();
+    private static Map<String, Function<Session, Subcommand>> members(CommandGroup group) {
+        Map<String, Function<Session, Subcommand>> acts = new LinkedHashMap<>();
         switch (group) {
             case ALARM -> {
                 acts.put("disarm", AlarmDisarmCommand::new);

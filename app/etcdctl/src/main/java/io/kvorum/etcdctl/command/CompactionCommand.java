@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         name = "compaction",
         customSynopsis = "compaction [options] <revision>",
         description = "Compacts the event history in etcd")
-final class CompactionCommand extends Act {
+final class CompactionCommand extends Subcommand {
 
     @Option(
             names = "--physical",

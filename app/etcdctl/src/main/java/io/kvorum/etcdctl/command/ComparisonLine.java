@@ -64,7 +64,7 @@ final class ComparisonLine {
     }
 
     private static String plain(String quoted) {
-        return Words.unescape(quoted.substring(1, quoted.length() - 1));
+        return LineTokenizer.unescape(quoted.substring(1, quoted.length() - 1));
     }
 
     private static long number(String text, int radix, String line) {

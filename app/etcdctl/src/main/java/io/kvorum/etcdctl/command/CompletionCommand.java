@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
         name = "completion",
         customSynopsis = "completion [bash|zsh]",
         description = "Generate the autocompletion script for the specified shell")
-final class CompletionCommand extends Act {
+final class CompletionCommand extends Subcommand {
     CompletionCommand(Session session) {
         super(session);
     }
@@ -22,8 +22,9 @@ final class CompletionCommand extends Act {
             case "bash", "zsh" ->
                 session.out()
                         .println(AutoComplete.bash(
-                                "etcdctl", CommandTree.everything(new Root(session.environment()), session)));
-            case "" -> HelpPage.print(CommandTree.everything(new Root(session.environment()), session), session.out());
+                                "etcdctl", CommandTree.everything(new RootCommand(session.environment()), session)));
+            case "" ->
+                HelpPage.print(CommandTree.everything(new RootCommand(session.environment()), session), session.out());
             default ->
                 throw new Failure(
                         Failure.Code.BAD_FEATURE, "no completion for the shell \"" + shell + "\": bash or zsh");

@@ -4,8 +4,8 @@ import io.etcd.jetcd.api.DefragmentRequest;
 import io.grpc.StatusRuntimeException;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import io.kvorum.etcdctl.wire.Failures;
-import io.kvorum.etcdctl.wire.Wire;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         name = "defrag",
         customSynopsis = "defrag",
         description = "Defragments the storage of the etcd members with given endpoints")
-final class DefragCommand extends Act {
+final class DefragCommand extends Subcommand {
     @Option(
             names = "--cluster",
             arity = "0..1",
@@ -38,7 +38,7 @@ final class DefragCommand extends Act {
         }
         boolean failed = false;
         for (String endpoint : EndpointSet.of(this, cluster)) {
-            try (Wire wire = session.connect(List.of(endpoint))) {
+            try (EtcdConnection wire = session.connect(List.of(endpoint))) {
                 var _ = wire.write(channel -> maintenance(channel).defragment(DefragmentRequest.getDefaultInstance()));
                 session.out().println("Finished defragmenting etcd member[" + endpoint + "]");
             } catch (StatusRuntimeException e) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "del",
         customSynopsis = "del [options] <key> [range_end]",
         description = "Removes the specified key or range of keys [key, range_end)")
-final class DelCommand extends Act {
+final class DelCommand extends Subcommand {
     @Option(
             names = "--from-key",
             arity = "0..1",
@@ -40,7 +40,7 @@ final class DelCommand extends Act {
 
     DeleteRangeRequest request() {
         demand(arguments().size() <= 2, "del command needs one argument as key and an optional argument as range_end");
-        Span span = Span.of(arguments(), prefix, fromKey, "del");
+        KeyRangeArguments span = KeyRangeArguments.of(arguments(), prefix, fromKey, "del");
         return DeleteRangeRequest.newBuilder()
                 .setKey(span.key())
                 .setRangeEnd(span.end())

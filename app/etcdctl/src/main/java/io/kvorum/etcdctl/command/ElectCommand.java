@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "elect",
         customSynopsis = "elect <election-name> [proposal]",
         description = "Observes and participates in leader election")
-final class ElectCommand extends Act {
+final class ElectCommand extends Subcommand {
     private static final long SESSION_SECONDS = 60;
 
     @Option(
@@ -48,7 +48,7 @@ final class ElectCommand extends Act {
     }
 
     private void campaign() throws StatusException, InterruptedException {
-        try (Tenancy tenancy = new Tenancy(this, argument(0), SESSION_SECONDS)) {
+        try (EtcdLock tenancy = new EtcdLock(this, argument(0), SESSION_SECONDS)) {
             try {
                 tenancy.await(ByteString.copyFromUtf8(argument(1)));
                 RangeRequest own =
@@ -67,7 +67,7 @@ final class ElectCommand extends Act {
     private void observe(ByteString prefix) throws StatusException, InterruptedException {
         RangeRequest oldest = RangeRequest.newBuilder()
                 .setKey(prefix)
-                .setRangeEnd(Span.prefix(prefix).end())
+                .setRangeEnd(KeyRangeArguments.prefix(prefix).end())
                 .setSortTarget(RangeRequest.SortTarget.CREATE)
                 .setSortOrder(RangeRequest.SortOrder.ASCEND)
                 .setLimit(1)
@@ -77,7 +77,8 @@ final class ElectCommand extends Act {
             long next = leader.getHeader().getRevision() + 1;
             WatchCreateRequest.Builder change = WatchCreateRequest.newBuilder().setStartRevision(next);
             if (leader.getKvsCount() == 0) {
-                change.setKey(prefix).setRangeEnd(Span.prefix(prefix).end());
+                change.setKey(prefix)
+                        .setRangeEnd(KeyRangeArguments.prefix(prefix).end());
                 await(change.build(), Event.EventType.PUT);
             } else {
                 show(leader);
@@ -88,7 +89,7 @@ final class ElectCommand extends Act {
 
     /** Waits for the event type that changes the leader, and prints the leader's new proposals in the meantime. */
     private void await(WatchCreateRequest request, Event.EventType kind) throws StatusException, InterruptedException {
-        try (WatchFeed feed = new WatchFeed(session.wire(), request)) {
+        try (ResumableWatch feed = new ResumableWatch(session.wire(), request)) {
             while (true) {
                 WatchResponse answer = feed.take();
                 if (answer.getCanceled()) {

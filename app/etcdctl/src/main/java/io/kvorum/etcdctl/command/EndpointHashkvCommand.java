@@ -6,8 +6,8 @@ import io.kvorum.etcdctl.print.EndpointHash;
 import io.kvorum.etcdctl.print.Printer;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import io.kvorum.etcdctl.wire.Failures;
-import io.kvorum.etcdctl.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "hashkv",
         customSynopsis = "endpoint hashkv",
         description = "Prints the KV history hash for each endpoint in --endpoints")
-final class EndpointHashkvCommand extends Act {
+final class EndpointHashkvCommand extends Subcommand {
     @Option(
             names = "--cluster",
             arity = "0..1",
@@ -40,7 +40,7 @@ final class EndpointHashkvCommand extends Act {
         List<EndpointHash> found = new ArrayList<>();
         String last = "";
         for (String endpoint : EndpointSet.of(this, cluster)) {
-            try (Wire wire = session.connect(List.of(endpoint))) {
+            try (EtcdConnection wire = session.connect(List.of(endpoint))) {
                 found.add(new EndpointHash(
                         endpoint, wire.read(channel -> maintenance(channel).hashKV(request))));
             } catch (StatusRuntimeException e) {

@@ -9,8 +9,8 @@ import io.kvorum.etcdctl.print.EndpointHealth;
 import io.kvorum.etcdctl.print.Printer;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import io.kvorum.etcdctl.wire.Failures;
-import io.kvorum.etcdctl.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         name = "health",
         customSynopsis = "endpoint health",
         description = "Checks the healthiness of endpoints specified in `--endpoints` flag")
-final class EndpointHealthCommand extends Act {
+final class EndpointHealthCommand extends Subcommand {
     @Option(
             names = "--cluster",
             arity = "0..1",
@@ -65,7 +65,7 @@ final class EndpointHealthCommand extends Act {
     private EndpointHealth ask(String endpoint) {
         long start = System.nanoTime();
         String error = "";
-        try (Wire wire = session.connect(List.of(endpoint))) {
+        try (EtcdConnection wire = session.connect(List.of(endpoint))) {
             error = wire.read(this::complaint);
         } catch (StatusRuntimeException e) {
             // permission denied also proves that the server can commit

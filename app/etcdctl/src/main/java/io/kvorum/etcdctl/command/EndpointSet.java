@@ -11,7 +11,7 @@ import java.util.Set;
 final class EndpointSet {
     private EndpointSet() {}
 
-    static List<String> of(Act act, boolean cluster) {
+    static List<String> of(Subcommand act, boolean cluster) {
         if (!cluster) {
             return act.session.flags().endpoints();
         }

@@ -6,8 +6,8 @@ import io.kvorum.etcdctl.print.EndpointStatus;
 import io.kvorum.etcdctl.print.Printer;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import io.kvorum.etcdctl.wire.Failures;
-import io.kvorum.etcdctl.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "status",
         customSynopsis = "endpoint status",
         description = "Prints out the status of endpoints specified in `--endpoints` flag")
-final class EndpointStatusCommand extends Act {
+final class EndpointStatusCommand extends Subcommand {
     @Option(
             names = "--cluster",
             arity = "0..1",
@@ -36,7 +36,7 @@ final class EndpointStatusCommand extends Act {
         List<EndpointStatus> found = new ArrayList<>();
         boolean failed = false;
         for (String endpoint : EndpointSet.of(this, cluster)) {
-            try (Wire wire = session.connect(List.of(endpoint))) {
+            try (EtcdConnection wire = session.connect(List.of(endpoint))) {
                 found.add(new EndpointStatus(
                         endpoint,
                         wire.read(channel -> maintenance(channel).status(StatusRequest.getDefaultInstance()))));

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "get",
         customSynopsis = "get [options] <key> [range_end]",
         description = "Gets the key or a range of keys")
-final class GetCommand extends Act {
+final class GetCommand extends Subcommand {
     @Option(names = "--consistency", description = "Linearizable(l) or Serializable(s)")
     private String consistency = "l";
 
@@ -69,7 +69,7 @@ final class GetCommand extends Act {
 
     RangeRequest request() {
         demand(!(keysOnly && countOnly), "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
-        Span span = Span.of(arguments(), prefix, fromKey, "get");
+        KeyRangeArguments span = KeyRangeArguments.of(arguments(), prefix, fromKey, "get");
         return RangeRequest.newBuilder()
                 .setKey(span.key())
                 .setRangeEnd(span.end())

@@ -6,14 +6,14 @@ import picocli.CommandLine.Command;
 
 /** The command {@code help}: lists the commands, or explains one. */
 @Command(name = "help", customSynopsis = "help [command]", description = "Help about any command")
-final class HelpCommand extends Act {
+final class HelpCommand extends Subcommand {
     HelpCommand(Session session) {
         super(session);
     }
 
     @Override
     void act() {
-        CommandLine line = CommandTree.everything(new Root(session.environment()), session);
+        CommandLine line = CommandTree.everything(new RootCommand(session.environment()), session);
         for (String word : arguments()) {
             CommandLine next = line.getSubcommands().get(word);
             if (next == null) {

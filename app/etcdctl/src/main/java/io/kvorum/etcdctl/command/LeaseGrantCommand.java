@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code lease grant}: creates leases. */
 @Command(name = "grant", customSynopsis = "lease grant <ttl>", description = "Creates leases")
-final class LeaseGrantCommand extends Act {
+final class LeaseGrantCommand extends Subcommand {
     LeaseGrantCommand(Session session) {
         super(session);
     }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "keep-alive",
         customSynopsis = "lease keep-alive [options] <leaseID>",
         description = "Keeps leases alive (renew)")
-final class LeaseKeepAliveCommand extends Act {
+final class LeaseKeepAliveCommand extends Subcommand {
     @Option(
             names = "--once",
             arity = "0..1",

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code lease list}: lists all active leases. */
 @Command(name = "list", customSynopsis = "lease list", description = "List all active leases")
-final class LeaseListCommand extends Act {
+final class LeaseListCommand extends Subcommand {
     LeaseListCommand(Session session) {
         super(session);
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code lease revoke}: revokes leases. */
 @Command(name = "revoke", customSynopsis = "lease revoke <leaseID>", description = "Revokes leases")
-final class LeaseRevokeCommand extends Act {
+final class LeaseRevokeCommand extends Subcommand {
     LeaseRevokeCommand(Session session) {
         super(session);
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "timetolive",
         customSynopsis = "lease timetolive <leaseID> [options]",
         description = "Get lease information")
-final class LeaseTimetoliveCommand extends Act {
+final class LeaseTimetoliveCommand extends Subcommand {
 
     @Option(names = "--keys", arity = "0..1", fallbackValue = "true", description = "Get keys attached to this lease")
     private boolean keys;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         name = "lock",
         customSynopsis = "lock <lockname> [exec-command arg1 arg2 ...]",
         description = "Acquires a named lock")
-final class LockCommand extends Act {
+final class LockCommand extends Subcommand {
     @Option(names = "--ttl", description = "timeout for session")
     private long seconds = 10;
 
@@ -28,7 +28,7 @@ final class LockCommand extends Act {
     void act() throws StatusException, InterruptedException {
         demand(!arguments().isEmpty(), "lock takes a lock name argument and an optional command to execute");
         List<String> command = arguments().subList(1, arguments().size());
-        try (Tenancy tenancy = new Tenancy(this, argument(0), seconds)) {
+        try (EtcdLock tenancy = new EtcdLock(this, argument(0), seconds)) {
             try {
                 tenancy.await(ByteString.EMPTY);
                 if (command.isEmpty()) {
@@ -44,15 +44,15 @@ final class LockCommand extends Act {
         }
     }
 
-    private void hold(Tenancy tenancy) throws InterruptedException {
+    private void hold(EtcdLock tenancy) throws InterruptedException {
         RangeRequest own = RangeRequest.newBuilder().setKey(tenancy.key()).build();
         session.printer().range(session.read(channel -> kv(channel).range(own)), false);
         session.out().flush();
         new CountDownLatch(1).await();
     }
 
-    private void execute(List<String> command, Tenancy tenancy) throws InterruptedException {
-        int exitCode = Executed.run(
+    private void execute(List<String> command, EtcdLock tenancy) throws InterruptedException {
+        int exitCode = ExternalCommand.run(
                 command,
                 Map.of(
                         "ETCD_LOCK_KEY", tenancy.key().toStringUtf8(),

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         name = "add",
         customSynopsis = "member add <memberName> [options]",
         description = "Adds a member into the cluster")
-final class MemberAddCommand extends Act {
+final class MemberAddCommand extends Subcommand {
 
     @Option(
             names = "--learner",

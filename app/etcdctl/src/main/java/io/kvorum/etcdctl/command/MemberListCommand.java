@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code member list}: lists all members in the cluster. */
 @Command(name = "list", customSynopsis = "member list", description = "Lists all members in the cluster")
-final class MemberListCommand extends Act {
+final class MemberListCommand extends Subcommand {
     MemberListCommand(Session session) {
         super(session);
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         name = "promote",
         customSynopsis = "member promote <memberID>",
         description = "Promotes a non-voting member in the cluster")
-final class MemberPromoteCommand extends Act {
+final class MemberPromoteCommand extends Subcommand {
     MemberPromoteCommand(Session session) {
         super(session);
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         name = "remove",
         customSynopsis = "member remove <memberID>",
         description = "Removes a member from the cluster")
-final class MemberRemoveCommand extends Act {
+final class MemberRemoveCommand extends Subcommand {
     MemberRemoveCommand(Session session) {
         super(session);
     }

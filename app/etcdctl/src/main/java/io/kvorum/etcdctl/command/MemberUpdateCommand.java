@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "update",
         customSynopsis = "member update <memberID> [options]",
         description = "Updates a member in the cluster")
-final class MemberUpdateCommand extends Act {
+final class MemberUpdateCommand extends Subcommand {
 
     @Option(names = "--peer-urls", description = "comma separated peer URLs for the updated member.")
     private String peerUrls = "";

@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
-import io.kvorum.etcdctl.wire.Wire;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
         name = "move-leader",
         customSynopsis = "move-leader <transferee-member-id>",
         description = "Transfers leadership to another etcd cluster member.")
-final class MoveLeaderCommand extends Act {
+final class MoveLeaderCommand extends Subcommand {
     MoveLeaderCommand(Session session) {
         super(session);
     }
@@ -28,7 +28,7 @@ final class MoveLeaderCommand extends Act {
                 MoveLeaderRequest.newBuilder().setTargetID(target).build();
         List<String> endpoints = session.flags().endpoints();
         for (String endpoint : endpoints) {
-            try (Wire wire = session.connect(List.of(endpoint))) {
+            try (EtcdConnection wire = session.connect(List.of(endpoint))) {
                 StatusResponse status =
                         wire.read(channel -> maintenance(channel).status(StatusRequest.getDefaultInstance()));
                 long leader = status.getHeader().getMemberId();

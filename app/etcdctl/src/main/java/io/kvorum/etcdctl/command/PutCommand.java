@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         name = "put",
         customSynopsis = "put [options] <key> <value> (<value> can also be given from stdin)",
         description = "Puts the given key into the store")
-final class PutCommand extends Act {
+final class PutCommand extends Subcommand {
     private static final String COMPLAINT = "put command needs 1 argument and input from stdin or 2 arguments";
 
     @Option(

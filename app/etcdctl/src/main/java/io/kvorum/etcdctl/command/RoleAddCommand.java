@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code role add}: adds a new role. */
 @Command(name = "add", customSynopsis = "role add <role name>", description = "Adds a new role")
-final class RoleAddCommand extends Act {
+final class RoleAddCommand extends Subcommand {
     RoleAddCommand(Session session) {
         super(session);
     }

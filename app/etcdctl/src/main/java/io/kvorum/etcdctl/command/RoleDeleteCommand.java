@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code role delete}: deletes a role. */
 @Command(name = "delete", customSynopsis = "role delete <role name>", description = "Deletes a role")
-final class RoleDeleteCommand extends Act {
+final class RoleDeleteCommand extends Subcommand {
     RoleDeleteCommand(Session session) {
         super(session);
     }

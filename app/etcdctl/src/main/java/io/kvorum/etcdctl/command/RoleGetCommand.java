@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code role get}: gets detailed information of a role. */
 @Command(name = "get", customSynopsis = "role get <role name>", description = "Gets detailed information of a role")
-final class RoleGetCommand extends Act {
+final class RoleGetCommand extends Subcommand {
     RoleGetCommand(Session session) {
         super(session);
     }

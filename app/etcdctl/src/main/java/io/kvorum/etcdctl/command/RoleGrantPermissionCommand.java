@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "grant-permission",
         customSynopsis = "role grant-permission [options] <role name> <permission type> <key> [endkey]",
         description = "Grants a key to a role")
-final class RoleGrantPermissionCommand extends Act {
+final class RoleGrantPermissionCommand extends Subcommand {
 
     @Option(names = "--prefix", arity = "0..1", fallbackValue = "true", description = "grant a prefix permission")
     private boolean prefix;
@@ -40,7 +40,8 @@ final class RoleGrantPermissionCommand extends Act {
             case "READWRITE" -> Permission.Type.READWRITE;
             default -> throw Failure.badArguments("invalid permission type: " + argument(1));
         };
-        Span span = Span.permission(arguments().subList(2, arguments().size()), prefix, fromKey);
+        KeyRangeArguments span =
+                KeyRangeArguments.permission(arguments().subList(2, arguments().size()), prefix, fromKey);
         AuthRoleGrantPermissionRequest request = AuthRoleGrantPermissionRequest.newBuilder()
                 .setName(argument(0))
                 .setPerm(Permission.newBuilder()

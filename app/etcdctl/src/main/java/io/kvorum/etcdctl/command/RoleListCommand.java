@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code role list}: lists all roles. */
 @Command(name = "list", customSynopsis = "role list", description = "Lists all roles")
-final class RoleListCommand extends Act {
+final class RoleListCommand extends Subcommand {
     RoleListCommand(Session session) {
         super(session);
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "revoke-permission",
         customSynopsis = "role revoke-permission <role name> <key> [endkey]",
         description = "Revokes a key from a role")
-final class RoleRevokePermissionCommand extends Act {
+final class RoleRevokePermissionCommand extends Subcommand {
 
     @Option(names = "--prefix", arity = "0..1", fallbackValue = "true", description = "revoke a prefix permission")
     private boolean prefix;
@@ -32,7 +32,8 @@ final class RoleRevokePermissionCommand extends Act {
                 arguments().size() >= 2,
                 "role revoke-permission command requires role name and key [endkey] as its argument");
         String role = argument(0);
-        Span span = Span.permission(arguments().subList(1, arguments().size()), prefix, fromKey);
+        KeyRangeArguments span =
+                KeyRangeArguments.permission(arguments().subList(1, arguments().size()), prefix, fromKey);
         AuthRoleRevokePermissionRequest request = AuthRoleRevokePermissionRequest.newBuilder()
                 .setRole(role)
                 .setKey(span.key())

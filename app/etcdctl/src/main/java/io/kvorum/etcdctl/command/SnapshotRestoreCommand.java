@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         name = "restore",
         customSynopsis = "snapshot restore <filename> [options]",
         description = "Restores an etcd member snapshot to an etcd directory")
-final class SnapshotRestoreCommand extends Act {
+final class SnapshotRestoreCommand extends Subcommand {
     SnapshotRestoreCommand(Session session) {
         super(session);
     }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
         name = "save",
         customSynopsis = "snapshot save <filename>",
         description = "Stores an etcd node backend snapshot to a given file")
-final class SnapshotSaveCommand extends Act {
+final class SnapshotSaveCommand extends Subcommand {
     private static final int HASH_BYTES = 32;
     private static final int PAGE_BYTES = 512;
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
         name = "status",
         customSynopsis = "snapshot status <filename>",
         description = "Gets backend snapshot status of a given file")
-final class SnapshotStatusCommand extends Act {
+final class SnapshotStatusCommand extends Subcommand {
     private static final int PAGE_BYTES = 512;
     private static final int HASH_BYTES = 32;
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
         name = "txn",
         customSynopsis = "txn [options]",
         description = "Txn processes all the requests in one transaction")
-final class TxnCommand extends Act {
+final class TxnCommand extends Subcommand {
     @Option(
             names = {"-i", "--interactive"},
             arity = "0..1",
@@ -63,7 +63,7 @@ final class TxnCommand extends Act {
     }
 
     private RequestOp operation(String line) {
-        List<String> words = Words.of(line);
+        List<String> words = LineTokenizer.of(line);
         List<String> arguments = words.subList(1, words.size());
         RequestOp.Builder operation = RequestOp.newBuilder();
         switch (words.getFirst()) {
@@ -81,7 +81,7 @@ final class TxnCommand extends Act {
         return operation.build();
     }
 
-    private static <T extends Act> T parsed(T act, List<String> arguments, String line) {
+    private static <T extends Subcommand> T parsed(T act, List<String> arguments, String line) {
         try {
             GoFlagSyntax.applyTo(new CommandLine(act)).parseArgs(arguments.toArray(String[]::new));
             return act;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
         name = "add",
         customSynopsis = "user add <user name or user:password> [options]",
         description = "Adds a new user")
-final class UserAddCommand extends Act {
+final class UserAddCommand extends Subcommand {
 
     @Option(
             names = "--interactive",

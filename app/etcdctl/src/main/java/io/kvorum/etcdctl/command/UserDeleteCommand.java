@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code user delete}: deletes a user. */
 @Command(name = "delete", customSynopsis = "user delete <user name>", description = "Deletes a user")
-final class UserDeleteCommand extends Act {
+final class UserDeleteCommand extends Subcommand {
     UserDeleteCommand(Session session) {
         super(session);
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "get",
         customSynopsis = "user get <user name> [options]",
         description = "Gets detailed information of a user")
-final class UserGetCommand extends Act {
+final class UserGetCommand extends Subcommand {
 
     @Option(
             names = "--detail",

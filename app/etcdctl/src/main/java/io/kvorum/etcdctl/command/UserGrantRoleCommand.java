@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         name = "grant-role",
         customSynopsis = "user grant-role <user name> <role name>",
         description = "Grants a role to a user")
-final class UserGrantRoleCommand extends Act {
+final class UserGrantRoleCommand extends Subcommand {
     UserGrantRoleCommand(Session session) {
         super(session);
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code user list}: lists all users. */
 @Command(name = "list", customSynopsis = "user list", description = "Lists all users")
-final class UserListCommand extends Act {
+final class UserListCommand extends Subcommand {
     UserListCommand(Session session) {
         super(session);
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "passwd",
         customSynopsis = "user passwd <user name> [options]",
         description = "Changes password of user")
-final class UserPasswdCommand extends Act {
+final class UserPasswdCommand extends Subcommand {
 
     @Option(
             names = "--interactive",

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         name = "revoke-role",
         customSynopsis = "user revoke-role <user name> <role name>",
         description = "Revokes a role from a user")
-final class UserRevokeRoleCommand extends Act {
+final class UserRevokeRoleCommand extends Subcommand {
     UserRevokeRoleCommand(Session session) {
         super(session);
     }

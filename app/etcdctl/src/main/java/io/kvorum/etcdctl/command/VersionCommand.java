@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 /** The command {@code version}: prints the version of etcdctl. */
 @Command(name = "version", customSynopsis = "version", description = "Prints the version of etcdctl")
-final class VersionCommand extends Act {
+final class VersionCommand extends Subcommand {
     /** The etcd version whose commands and output are implemented. */
     static final String VERSION = "3.6.4";
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         name = "watch",
         customSynopsis = "watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",
         description = "Watches events stream on keys or prefixes")
-final class WatchCommand extends Act {
+final class WatchCommand extends Subcommand {
     @Option(
             names = {"-i", "--interactive"},
             arity = "0..1",
@@ -53,11 +53,11 @@ final class WatchCommand extends Act {
     @Override
     void act() throws StatusException, InterruptedException {
         if (interactive) {
-            new WatchDialogue(session).run();
+            new InteractiveWatch(session).run();
             return;
         }
         WatchPlan plan = plan(session.afterSeparator());
-        try (WatchFeed feed = new WatchFeed(session.wire(), plan.request())) {
+        try (ResumableWatch feed = new ResumableWatch(session.wire(), plan.request())) {
             new WatchOutput(session, plan.command()).follow(feed);
         }
     }
@@ -75,7 +75,8 @@ final class WatchCommand extends Act {
         }
         demand(!prefix || end.isEmpty(), "`range_end` and `--prefix` are mutually exclusive");
         ByteString start = ByteString.copyFromUtf8(key);
-        Span span = prefix ? Span.prefix(start) : new Span(start, ByteString.copyFromUtf8(end));
+        KeyRangeArguments span =
+                prefix ? KeyRangeArguments.prefix(start) : new KeyRangeArguments(start, ByteString.copyFromUtf8(end));
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
                 .setKey(span.key())
                 .setRangeEnd(span.end())

@@ -24,7 +24,7 @@ final class WatchOutput {
     }
 
     /** Runs until the server cancels the watch. */
-    void follow(WatchFeed feed) throws StatusException, InterruptedException {
+    void follow(ResumableWatch feed) throws StatusException, InterruptedException {
         while (true) {
             WatchResponse answer = feed.take();
             show(answer);
@@ -64,7 +64,7 @@ final class WatchOutput {
                 "ETCD_WATCH_EVENT_TYPE", GoText.quote(event.getType().name()),
                 "ETCD_WATCH_KEY", GoText.quote(event.getKv().getKey().toByteArray()),
                 "ETCD_WATCH_VALUE", GoText.quote(event.getKv().getValue().toByteArray()));
-        int exitCode = Executed.run(command, variables, session);
+        int exitCode = ExternalCommand.run(command, variables, session);
         if (exitCode != 0) {
             String words = command.stream().map(GoText::quote).collect(Collectors.joining(" ", "[", "]"));
             session.err().println("command %s error (exit status %d)".formatted(words, exitCode));

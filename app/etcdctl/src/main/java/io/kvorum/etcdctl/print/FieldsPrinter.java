@@ -37,7 +37,7 @@ final class FieldsPrinter implements Printer {
 
     @Override
     public void message(Message answer) {
-        throw new Unsupported("fields");
+        throw new UnsupportedOutputFormat("fields");
     }
 
     /** Prints only the header of a change, for the response types that this format supports. */
@@ -45,7 +45,7 @@ final class FieldsPrinter implements Printer {
     public void done(Message answer, String sentence) {
         var field = answer.getDescriptorForType().findFieldByName("header");
         if (field == null || !(answer.getField(field) instanceof ResponseHeader header)) {
-            throw new Unsupported("fields");
+            throw new UnsupportedOutputFormat("fields");
         }
         header(header);
     }

@@ -26,21 +26,21 @@ final class ProtobufPrinter implements Printer {
 
     @Override
     public void health(List<EndpointHealth> endpoints) {
-        throw new Unsupported("protobuf");
+        throw new UnsupportedOutputFormat("protobuf");
     }
 
     @Override
     public void status(List<EndpointStatus> endpoints) {
-        throw new Unsupported("protobuf");
+        throw new UnsupportedOutputFormat("protobuf");
     }
 
     @Override
     public void snapshot(SnapshotStatus snapshot) {
-        throw new Unsupported("protobuf");
+        throw new UnsupportedOutputFormat("protobuf");
     }
 
     @Override
     public void hashes(List<EndpointHash> endpoints) {
-        throw new Unsupported("protobuf");
+        throw new UnsupportedOutputFormat("protobuf");
     }
 }

@@ -46,7 +46,7 @@ final class SimplePrinter implements Printer {
 
     @Override
     public void message(Message answer) {
-        throw new Unsupported("simple");
+        throw new UnsupportedOutputFormat("simple");
     }
 
     @Override

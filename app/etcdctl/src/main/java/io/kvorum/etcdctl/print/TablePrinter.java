@@ -16,7 +16,7 @@ final class TablePrinter implements Printer {
 
     @Override
     public void message(Message answer) {
-        throw new Unsupported("table");
+        throw new UnsupportedOutputFormat("table");
     }
 
     @Override

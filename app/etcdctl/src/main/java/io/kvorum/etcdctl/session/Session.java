@@ -2,9 +2,9 @@ package io.kvorum.etcdctl.session;
 
 import io.grpc.Channel;
 import io.kvorum.etcdctl.print.Printer;
+import io.kvorum.etcdctl.wire.ConnectionSettings;
 import io.kvorum.etcdctl.wire.Credentials;
-import io.kvorum.etcdctl.wire.Wire;
-import io.kvorum.etcdctl.wire.WireSettings;
+import io.kvorum.etcdctl.wire.EtcdConnection;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class Session implements AutoCloseable {
     private final PrintStream out;
     private final PrintStream err;
     private final List<String> rawArguments;
-    private @Nullable Wire wire;
+    private @Nullable EtcdConnection wire;
 
     public Session(
             GlobalFlags flags,
@@ -69,7 +69,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** The connection to any reachable endpoint. */
-    public Wire wire() {
+    public EtcdConnection wire() {
         if (wire == null) {
             wire = connect(flags.endpoints());
         }
@@ -77,7 +77,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** Connects to only these endpoints. The caller closes the connection. */
-    public Wire connect(List<String> endpoints) {
+    public EtcdConnection connect(List<String> endpoints) {
         if (flags.debug()) {
             flags.asVariables().forEach((name, value) -> err.println(name + "=" + value));
         }
@@ -90,7 +90,7 @@ public final class Session implements AutoCloseable {
                     .formatted(flags.key(), flags.cert()));
         }
         Credentials credentials = PasswordPrompt.credentials(flags, in, err);
-        return Wire.open(new WireSettings(
+        return EtcdConnection.open(new ConnectionSettings(
                 endpoints,
                 flags.cacert(),
                 flags.cert(),

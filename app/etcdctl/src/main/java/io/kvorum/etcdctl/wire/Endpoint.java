@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Endpoint implements AutoCloseable {
     private static final String HTTP2 = "h2";
 
-    private final WireSettings settings;
+    private final ConnectionSettings settings;
     private final @Nullable TlsFiles tls;
     private final String host;
     private final int port;
@@ -28,7 +28,7 @@ final class Endpoint implements AutoCloseable {
     private @Nullable UnaryConnection connection;
 
     /** {@code tls} is set for a TLS endpoint. */
-    Endpoint(String endpoint, WireSettings settings, @Nullable TlsFiles tls) {
+    Endpoint(String endpoint, ConnectionSettings settings, @Nullable TlsFiles tls) {
         this.settings = settings;
         this.tls = tls;
         String address = endpoint.replaceFirst("^[a-z]+://", "").replaceFirst("/.*$", "");
@@ -42,8 +42,8 @@ final class Endpoint implements AutoCloseable {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new WireException(
-                    WireException.Stage.FILES, "the port of the endpoint %s is not a number".formatted(endpoint));
+            throw new ConnectionException(
+                    ConnectionException.Stage.FILES, "the port of the endpoint %s is not a number".formatted(endpoint));
         }
     }
 

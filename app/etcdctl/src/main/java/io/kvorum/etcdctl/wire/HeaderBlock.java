@@ -125,6 +125,6 @@ final class HeaderBlock {
         if (length > block.length - from) {
             throw new IOException("a header is longer than its frame");
         }
-        return isHuffman ? HuffmanText.decode(block, from, at) : Arrays.copyOfRange(block, from, at);
+        return isHuffman ? HuffmanDecoder.decode(block, from, at) : Arrays.copyOfRange(block, from, at);
     }
 }

@@ -2,7 +2,7 @@ package io.kvorum.etcdctl.wire;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
-import io.kvorum.pki.AnyServerTrust;
+import io.kvorum.pki.InsecureTrustManager;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,17 +39,19 @@ final class TlsFiles {
         this.identity = identity;
     }
 
-    static TlsFiles read(WireSettings settings) {
+    static TlsFiles read(ConnectionSettings settings) {
         try {
             TrustManager[] trust = settings.skipVerification()
-                    ? new TrustManager[] {new AnyServerTrust()}
+                    ? new TrustManager[] {new InsecureTrustManager()}
                     : settings.cacert().isEmpty() ? null : new TrustManager[] {trust(settings.cacert())};
             KeyManager[] identity = settings.cert().isEmpty() ? null : new KeyManager[] {identity(settings)};
             return new TlsFiles(trust, identity);
         } catch (NoSuchFileException e) {
-            throw new WireException(WireException.Stage.FILES, "open " + e.getFile() + ": no such file or directory");
+            throw new ConnectionException(
+                    ConnectionException.Stage.FILES, "open " + e.getFile() + ": no such file or directory");
         } catch (IOException | GeneralSecurityException e) {
-            throw new WireException(WireException.Stage.FILES, "cannot use the TLS files: " + e.getMessage());
+            throw new ConnectionException(
+                    ConnectionException.Stage.FILES, "cannot use the TLS files: " + e.getMessage());
         }
     }
 
@@ -72,7 +74,7 @@ final class TlsFiles {
         return context;
     }
 
-    private static ServerTrust trust(String file) throws IOException, GeneralSecurityException {
+    private static ServerTrustManager trust(String file) throws IOException, GeneralSecurityException {
         Set<TrustAnchor> anchors = new HashSet<>();
         for (Certificate each : certificates(file)) {
             anchors.add(new TrustAnchor((X509Certificate) each, null));
@@ -84,15 +86,15 @@ final class TlsFiles {
         parameters.setRevocationEnabled(false);
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(new CertPathTrustManagerParameters(parameters));
-        return new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0]);
+        return new ServerTrustManager((X509ExtendedTrustManager) factory.getTrustManagers()[0]);
     }
 
-    private static KeyManager identity(WireSettings settings) throws IOException, GeneralSecurityException {
+    private static KeyManager identity(ConnectionSettings settings) throws IOException, GeneralSecurityException {
         List<X509Certificate> chain = upToRoot(certificates(settings.cert()));
         if (chain.isEmpty()) {
             throw new CertificateException(settings.cert() + " contains no certificate");
         }
-        return new ClientIdentity(chain, PrivateKeyFile.read(Path.of(settings.key())));
+        return new ClientKeyManager(chain, PrivateKeyFile.read(Path.of(settings.key())));
     }
 
     /** A file may contain more CAs after the leaf's chain, for example after a CA rotation. */

@@ -82,7 +82,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
         long left = deadline == null ? FOR_EVER : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         Status status;
         try {
-            UnaryAnswer answer = connection.call(requestHeaders(left), message, System.nanoTime() + left);
+            UnaryResponse answer = connection.call(requestHeaders(left), message, System.nanoTime() + left);
             if (answer.status().isOk()) {
                 listener().onHeaders(new Metadata());
                 listener().onMessage(method.parseResponse(answer.message()));

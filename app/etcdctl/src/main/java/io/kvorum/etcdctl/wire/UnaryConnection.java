@@ -59,7 +59,7 @@ final class UnaryConnection implements AutoCloseable {
     private int stream;
 
     private long streamWindow;
-    private UnaryAnswer answer = new UnaryAnswer();
+    private UnaryResponse answer = new UnaryResponse();
 
     UnaryConnection(Socket socket) throws IOException {
         this.socket = socket;
@@ -127,11 +127,11 @@ final class UnaryConnection implements AutoCloseable {
     }
 
     /** Sends a message and waits for the complete response until {@code end}, in {@link System#nanoTime}. */
-    UnaryAnswer call(byte[] headers, byte[] message, long end) throws IOException {
+    UnaryResponse call(byte[] headers, byte[] message, long end) throws IOException {
         lastStream += 2;
         stream = lastStream;
         streamWindow = streamWindowAtStart;
-        answer = new UnaryAnswer();
+        answer = new UnaryResponse();
         frameHead(headers.length, HEADERS, END_HEADERS, stream);
         out.write(headers);
         send(message, end);

@@ -22,7 +22,7 @@ class HelpTest {
 
     @Test
     void everyCommandsHelpListsItsFlagsAndSucceeds() {
-        Root root = new Root(Map.of());
+        RootCommand root = new RootCommand(Map.of());
         List<String> seen = new ArrayList<>();
         try (Session session =
                 new Session(root, Map.of(), InputStream.nullInputStream(), NOWHERE, NOWHERE, List.of())) {

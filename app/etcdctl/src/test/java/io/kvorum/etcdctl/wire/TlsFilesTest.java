@@ -33,7 +33,7 @@ class TlsFilesTest {
         List<X509Certificate> file = new ArrayList<>(leaf.chain());
         file.add(other.certificate());
 
-        WireSettings settings = settings(file, leaf);
+        ConnectionSettings settings = settings(file, leaf);
 
         assertThatCode(() -> TlsFiles.read(settings)).doesNotThrowAnyException();
     }
@@ -43,17 +43,17 @@ class TlsFilesTest {
         CertificateAuthority authority =
                 CertificateAuthority.openOrCreate(folder, "ca", "etcd-server-ca", InstantSource.system());
         Identity leaf = authority.issue(LeafProfile.client("root"));
-        WireSettings settings = settings(List.of(), leaf);
+        ConnectionSettings settings = settings(List.of(), leaf);
 
-        assertThatThrownBy(() -> TlsFiles.read(settings)).isInstanceOf(WireException.class);
+        assertThatThrownBy(() -> TlsFiles.read(settings)).isInstanceOf(ConnectionException.class);
     }
 
-    private WireSettings settings(List<X509Certificate> file, Identity leaf) throws IOException {
+    private ConnectionSettings settings(List<X509Certificate> file, Identity leaf) throws IOException {
         Path certificate = folder.resolve("client.crt");
         Path key = folder.resolve("client.key");
         Files.writeString(certificate, file.isEmpty() ? "" : Pem.encode(file));
         Files.writeString(key, Pem.encode(leaf.key()));
-        return new WireSettings(
+        return new ConnectionSettings(
                 List.of("https://127.0.0.1:2379"),
                 "",
                 certificate.toString(),

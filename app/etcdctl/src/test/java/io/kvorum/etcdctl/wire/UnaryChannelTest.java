@@ -70,8 +70,8 @@ final class UnaryChannelTest {
 
     private static Endpoint endpoint(int port) {
         var none = new Credentials("", "");
-        var settings =
-                new WireSettings(List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);
+        var settings = new ConnectionSettings(
+                List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);
         return new Endpoint("http://127.0.0.1:" + port, settings, null);
     }
 
@@ -178,7 +178,7 @@ final class UnaryChannelTest {
 
     @Test
     void aProxyWithoutABackendCausesFailover() throws IOException {
-        var answer = new UnaryAnswer();
+        var answer = new UnaryResponse();
         answer.headers(new HeaderBlock.Headers("503", List.of()), false);
         answer.data("<html>".getBytes(StandardCharsets.US_ASCII), true);
 
@@ -188,11 +188,11 @@ final class UnaryChannelTest {
     @Test
     void anEndpointWithANonNumericPortIsRejected() {
         var none = new Credentials("", "");
-        var settings =
-                new WireSettings(List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);
+        var settings = new ConnectionSettings(
+                List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);
 
         assertThatThrownBy(() -> new Endpoint("http://127.0.0.1:client", settings, null))
-                .isInstanceOf(WireException.class)
+                .isInstanceOf(ConnectionException.class)
                 .hasMessageContaining("127.0.0.1:client");
     }
 }

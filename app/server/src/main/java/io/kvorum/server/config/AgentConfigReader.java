@@ -11,7 +11,7 @@ public final class AgentConfigReader {
     private AgentConfigReader() {}
 
     /** @throws ConfigurationProblems with all errors at once */
-    public static AgentConfig read(Settings settings, Machine machine) {
+    public static AgentConfig read(Settings settings, HostInfo machine) {
         var shared = new ServerConfigReader(settings, machine);
         @Nullable URI server = shared.server();
         if (server == null) {

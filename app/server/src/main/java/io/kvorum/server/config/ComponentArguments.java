@@ -1,7 +1,7 @@
 package io.kvorum.server.config;
 
 import io.kvorum.apiserver.ApiServerConfig;
-import io.kvorum.controlplane.FailOverProfile;
+import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.kubelet.config.KubeletOption;
 import io.kvorum.kubelet.config.KubeletOptions;
@@ -26,7 +26,7 @@ final class ComponentArguments {
 
     private static List<ComponentArgument> requestHandling() {
         ApiServerConfig.Limits limits = ApiServerConfig.Limits.STANDARD;
-        String toleration = byFailover(FailOverProfile::podsStay, "");
+        String toleration = byFailover(FailoverProfile::podsStay, "");
         return List.of(
                 argument("max-requests-inflight", "integer", limits.maxReading(), "Limit on concurrent read requests"),
                 argument(
@@ -157,7 +157,7 @@ final class ComponentArguments {
                 argument(
                         "node-monitor-grace-period",
                         "duration",
-                        byFailover(FailOverProfile::nodeGrace, "s"),
+                        byFailover(FailoverProfile::nodeGrace, "s"),
                         "Time without a heartbeat before a node is marked unreachable"),
                 argument("node-cidr-mask-size", "integer", "", "Prefix length of each node's pod CIDR"),
                 argument("node-cidr-mask-size-ipv4", "integer", "", "Overrides node-cidr-mask-size"));
@@ -179,12 +179,12 @@ final class ComponentArguments {
         return new ComponentArgument(name, type, defaultValue.toString(), help);
     }
 
-    private static String byFailover(Function<FailOverProfile, Duration> setting, String unit) {
+    private static String byFailover(Function<FailoverProfile, Duration> setting, String unit) {
         return "%d%s (%d%s with --edge-failover)"
                 .formatted(
-                        setting.apply(FailOverProfile.of(false)).toSeconds(),
+                        setting.apply(FailoverProfile.of(false)).toSeconds(),
                         unit,
-                        setting.apply(FailOverProfile.of(true)).toSeconds(),
+                        setting.apply(FailoverProfile.of(true)).toSeconds(),
                         unit);
     }
 }

@@ -3,7 +3,7 @@ package io.kvorum.server.config;
 import io.kvorum.certificates.Certificates;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
-import io.kvorum.controlplane.FailOverProfile;
+import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.datastore.DatastoreSettings;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
@@ -220,8 +220,8 @@ public record ServerConfig(
         return dataDir.resolve("agent");
     }
 
-    public FailOverProfile failOver() {
-        return FailOverProfile.of(cluster.isEdgeFailOver());
+    public FailoverProfile failOver() {
+        return FailoverProfile.of(cluster.isEdgeFailOver());
     }
 
     public ControlPlaneSettings controlPlane() {

@@ -2,7 +2,7 @@ package io.kvorum.server.config;
 
 import io.kvorum.apiserver.admission.NodeLabels;
 import io.kvorum.controlplane.ClusterNetwork;
-import io.kvorum.externaletcd.OutsideEtcdConfig;
+import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.OperatorError;
@@ -59,15 +59,15 @@ public final class ServerConfigReader {
             ServerOptions.SECRETS_ENCRYPTION);
 
     private final Settings settings;
-    private final Machine machine;
+    private final HostInfo machine;
 
-    ServerConfigReader(Settings settings, Machine machine) {
+    ServerConfigReader(Settings settings, HostInfo machine) {
         this.settings = settings;
         this.machine = machine;
     }
 
     /** @throws ConfigurationProblems with all errors at once */
-    public static ServerConfig read(Settings settings, Machine machine) {
+    public static ServerConfig read(Settings settings, HostInfo machine) {
         ServerConfig config = new ServerConfigReader(settings, machine).read();
         settings.refuseIfProblematic();
         return config;
@@ -139,7 +139,7 @@ public final class ServerConfigReader {
                 settings.find(ServerOptions.DATASTORE_KEYFILE).orElse(""));
         try {
             if (Datastore.parse(flags, dataDir.resolve("server")).isEmpty()) {
-                OutsideEtcdConfig.of(flags.endpoint(), OutsideEtcdConfig.TlsFiles.NONE, "");
+                ExternalEtcdConfig.of(flags.endpoint(), ExternalEtcdConfig.TlsFiles.NONE, "");
             }
         } catch (OperatorError e) {
             settings.problem(String.valueOf(e.getMessage()));

@@ -45,7 +45,7 @@ public final class Settings {
         settings.values.putAll(variables);
         Map<String, List<String>> ofFiles = files.read(table, file, settings.problems, settings.warnings);
         settings.values.putAll(ofFiles);
-        settings.startAnnotations = StartAnnotations.of(table, ofFiles, arguments, environment);
+        settings.startAnnotations = NodeConfigAnnotations.of(table, ofFiles, arguments, environment);
         for (String hidden : environment.getOrDefault(HIDDEN_FLAGS, "").split(",")) {
             Optional.ofNullable(variables.get(hidden)).ifPresent(value -> settings.values.put(hidden, value));
         }

@@ -390,7 +390,7 @@ class ServerConfigTest {
     private ServerConfig read(List<String> arguments, Map<String, String> environment) {
         return ServerConfigReader.read(
                 settings(arguments, environment),
-                new Machine(
+                new HostInfo(
                         "box",
                         () -> "192.0.2.7",
                         () -> "0123abcd",

@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.apply;
 
-import io.kvorum.apimachinery.patch.SameValue;
+import io.kvorum.apimachinery.patch.JsonEquality;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,23 +17,23 @@ import tools.jackson.databind.node.ObjectNode;
  * @param changed the fields that were added or have another value
  */
 record Comparison(FieldSet changed, FieldSet removed) {
-    static Comparison of(JsonNode before, JsonNode after, Shape shape) {
+    static Comparison of(JsonNode before, JsonNode after, OwnershipSchema shape) {
         Comparison comparison = new Comparison(new FieldSet(), new FieldSet());
         comparison.compare(before, after, shape);
         return comparison;
     }
 
     /** The fields that an apply configuration claims: its leaves, and each list element and map entry. */
-    static FieldSet fieldsOf(JsonNode configuration, Shape shape) {
+    static FieldSet fieldsOf(JsonNode configuration, OwnershipSchema shape) {
         FieldSet fields = new FieldSet();
         collect(configuration, shape, fields);
         return fields;
     }
 
-    private static void collect(JsonNode value, Shape shape, FieldSet into) {
+    private static void collect(JsonNode value, OwnershipSchema shape, FieldSet into) {
         if (value instanceof ObjectNode object && shape.isGranular() && !object.isEmpty()) {
             object.forEachEntry((name, child) -> {
-                FieldSet below = into.below(Element.field(name));
+                FieldSet below = into.below(PathElement.field(name));
                 collect(child, shape.field(name), below);
                 if (!shape.declares(name)) {
                     below.addSelf();
@@ -54,13 +54,13 @@ record Comparison(FieldSet changed, FieldSet removed) {
         return new Comparison(changed.below(element), removed.below(element));
     }
 
-    private void compare(@Nullable JsonNode old, @Nullable JsonNode now, Shape shape) {
+    private void compare(@Nullable JsonNode old, @Nullable JsonNode now, OwnershipSchema shape) {
         boolean isLeaf = isEmpty(old) && isEmpty(now);
         if (!isLeaf && shape.isGranular() && isA(ObjectNode.class, old) && isA(ObjectNode.class, now)) {
             objects(old == null ? NullNode.getInstance() : old, now == null ? NullNode.getInstance() : now, shape);
         } else if (!isLeaf && shape.isAssociative() && isA(ArrayNode.class, old) && isA(ArrayNode.class, now)) {
             lists(shape.elements(old), shape.elements(now), shape.item());
-        } else if (old != null && now != null && !SameValue.of(old, now)) {
+        } else if (old != null && now != null && !JsonEquality.of(old, now)) {
             changed.addSelf();
         }
         if (old == null) {
@@ -78,25 +78,25 @@ record Comparison(FieldSet changed, FieldSet removed) {
         return value == null || value.isNull() || form.isInstance(value);
     }
 
-    private void objects(JsonNode old, JsonNode now, Shape shape) {
+    private void objects(JsonNode old, JsonNode now, OwnershipSchema shape) {
         for (Map.Entry<String, JsonNode> field : now.properties()) {
             JsonNode before = old.get(field.getKey());
             JsonNode after = field.getValue();
             if (before == null && !after.isContainer()) {
-                changed.below(Element.field(field.getKey())).addSelf();
+                changed.below(PathElement.field(field.getKey())).addSelf();
             } else if (before == null || !before.equals(after)) {
-                below(Element.field(field.getKey())).compare(before, after, shape.field(field.getKey()));
+                below(PathElement.field(field.getKey())).compare(before, after, shape.field(field.getKey()));
             }
         }
         for (Map.Entry<String, JsonNode> field : old.properties()) {
             if (!now.has(field.getKey())) {
-                below(Element.field(field.getKey())).compare(field.getValue(), null, shape.field(field.getKey()));
+                below(PathElement.field(field.getKey())).compare(field.getValue(), null, shape.field(field.getKey()));
             }
         }
     }
 
     /** Elements that share a key are compared, and owned, as one value. */
-    private void lists(Map<String, List<JsonNode>> before, Map<String, List<JsonNode>> after, Shape item) {
+    private void lists(Map<String, List<JsonNode>> before, Map<String, List<JsonNode>> after, OwnershipSchema item) {
         Set<String> elements = new LinkedHashSet<>(before.keySet());
         elements.addAll(after.keySet());
         for (String element : elements) {

@@ -19,13 +19,13 @@ final class ConfigurationCheck {
     private ConfigurationCheck() {}
 
     /** Each as {@code .spec.more: field not declared in schema}. */
-    static List<String> problems(JsonNode configuration, Shape shape) {
+    static List<String> problems(JsonNode configuration, OwnershipSchema shape) {
         ConfigurationCheck check = new ConfigurationCheck();
         check.value(configuration, shape, "");
         return check.problems;
     }
 
-    private void value(JsonNode value, Shape shape, String path) {
+    private void value(JsonNode value, OwnershipSchema shape, String path) {
         if (value.isNull()) {
             return;
         }
@@ -37,7 +37,7 @@ final class ConfigurationCheck {
         }
     }
 
-    private void object(JsonNode object, Shape shape, String path) {
+    private void object(JsonNode object, OwnershipSchema shape, String path) {
         if (!object.isObject()) {
             report(path, "expected map, got &{%s}".formatted(shown(object)));
         }
@@ -51,7 +51,7 @@ final class ConfigurationCheck {
         }
     }
 
-    private void list(JsonNode list, Shape shape, String path) {
+    private void list(JsonNode list, OwnershipSchema shape, String path) {
         if (!list.isArray()) {
             report(path, "expected list, got &{%s}".formatted(shown(list)));
             return;
@@ -70,13 +70,13 @@ final class ConfigurationCheck {
             }
             String element = shape.element(item);
             if (!seen.add(element)) {
-                report(path, "duplicate entries for key " + Element.text(element));
+                report(path, "duplicate entries for key " + PathElement.text(element));
             }
-            value(item, shape.item(), path + Element.text(element));
+            value(item, shape.item(), path + PathElement.text(element));
         }
     }
 
-    private static String keyProblem(JsonNode item, Shape list) {
+    private static String keyProblem(JsonNode item, OwnershipSchema list) {
         if (list.keyFields().isEmpty()) {
             return item.isNull() ? "associative list without keys has an element that's an explicit null" : "";
         }

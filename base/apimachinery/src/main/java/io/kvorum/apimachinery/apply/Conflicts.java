@@ -12,10 +12,10 @@ final class Conflicts {
     private Conflicts() {}
 
     /** @throws ApiException 409 with a cause for each manager and field */
-    static void reject(List<Owners.Entry> others, FieldSet changed) {
+    static void reject(List<ManagedFields.Entry> others, FieldSet changed) {
         List<Cause> causes = new ArrayList<>();
         List<String> messages = new ArrayList<>();
-        for (Owners.Entry other : others.stream()
+        for (ManagedFields.Entry other : others.stream()
                 .sorted(Comparator.comparing(Conflicts::describe))
                 .toList()) {
             List<String> paths = other.fields().sharedWith(changed).paths();
@@ -37,7 +37,7 @@ final class Conflicts {
                 new ApiStatus(409, "Conflict", message, new ApiStatus.Details("", "", "", "", causes, 0)));
     }
 
-    private static String describe(Owners.Entry entry) {
+    private static String describe(ManagedFields.Entry entry) {
         String who = "\"" + entry.manager() + "\"";
         if (!entry.subresource().isEmpty()) {
             who += " with subresource \"" + entry.subresource() + "\"";

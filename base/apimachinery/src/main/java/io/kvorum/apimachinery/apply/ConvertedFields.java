@@ -5,9 +5,9 @@ import io.kvorum.apimachinery.type.ResourceType;
 /** Fields that have different names in two versions of a built-in type. Changing one changes the other. Stateless. */
 final class ConvertedFields {
     private static final String AUTOSCALERS = "horizontalpodautoscalers.autoscaling";
-    private static final String SPEC = Element.field("spec");
-    private static final String V1_TARGET = Element.field("targetCPUUtilizationPercentage");
-    private static final String V2_METRICS = Element.field("metrics");
+    private static final String SPEC = PathElement.field("spec");
+    private static final String V1_TARGET = PathElement.field("targetCPUUtilizationPercentage");
+    private static final String V2_METRICS = PathElement.field("metrics");
 
     private ConvertedFields() {}
 

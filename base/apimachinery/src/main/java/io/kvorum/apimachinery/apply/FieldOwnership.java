@@ -1,7 +1,7 @@
 package io.kvorum.apimachinery.apply;
 
 import io.kvorum.apimachinery.codec.Normalizer;
-import io.kvorum.apimachinery.patch.SameValue;
+import io.kvorum.apimachinery.patch.JsonEquality;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
@@ -49,22 +49,23 @@ public final class FieldOwnership {
         if (base.isEmpty() && Tree.has(before, "metadata", "uid")) {
             return base;
         }
-        Shape shape = Shape.of(catalogue, type.schema());
+        OwnershipSchema shape = OwnershipSchema.of(catalogue, type.schema());
         Comparison comparison = Comparison.of(before.isEmpty() ? zeroObject(type) : before, after, shape);
         FieldSet changed = tracked(type, manager, comparison.changed());
         FieldSet removed = tracked(type, manager, comparison.removed());
         if (changed.isEmpty() && removed.isEmpty()) {
             return base;
         }
-        Owners owners = Owners.parse(base);
+        ManagedFields owners = ManagedFields.parse(base);
         if (shape.isCustom()) {
             owners.follow(type.groupVersion().apiVersion(), shape);
         }
         owners.release(removed);
         if (!changed.isEmpty()) {
             owners.release(ConvertedFields.inAllVersions(type, changed));
-            Owners.Entry mine = Owners.update(manager, type.groupVersion().apiVersion(), time, changed);
-            Owners.Entry known = owners.like(mine);
+            ManagedFields.Entry mine =
+                    ManagedFields.update(manager, type.groupVersion().apiVersion(), time, changed);
+            ManagedFields.Entry known = owners.like(mine);
             owners.put(known == null ? mine : mine.with(changed.addAll(known.fields()), time));
         }
         return owners.toJson();
@@ -95,26 +96,26 @@ public final class FieldOwnership {
     }
 
     public static boolean isValid(ArrayNode managedFields) {
-        return managedFields.valueStream().allMatch(Owners::isValid);
+        return managedFields.valueStream().allMatch(ManagedFields::isValid);
     }
 
     /** Removes, in place, the fields that this manager cannot own. */
     private static FieldSet tracked(ResourceType type, FieldManager manager, FieldSet fields) {
         fields.removeSelf();
-        fields.remove(Element.field("apiVersion"));
-        fields.remove(Element.field("kind"));
+        fields.remove(PathElement.field("apiVersion"));
+        fields.remove(PathElement.field("kind"));
         for (String element : fields.elements()) {
-            if (!isWritable(type, manager, Element.fieldName(element))) {
+            if (!isWritable(type, manager, PathElement.fieldName(element))) {
                 fields.remove(element);
             }
         }
-        FieldSet metadata = fields.below(Element.field("metadata"));
+        FieldSet metadata = fields.below(PathElement.field("metadata"));
         metadata.removeSelf();
-        SET_BY_SERVER.forEach(name -> metadata.remove(Element.field(name)));
+        SET_BY_SERVER.forEach(name -> metadata.remove(PathElement.field(name)));
         if (manager.subresource().equals("status")) {
             List<String> owned = StatusMetadata.of(type).owned();
             metadata.elements().stream()
-                    .filter(element -> !owned.contains(Element.fieldName(element)))
+                    .filter(element -> !owned.contains(PathElement.fieldName(element)))
                     .forEach(metadata::remove);
         }
         return fields;
@@ -132,7 +133,7 @@ public final class FieldOwnership {
 
     /** @throws ApiException 500, as upstream, when the configuration has unknown fields, wrong types or duplicate list keys */
     public void check(GroupVersionKind kind, String schema, ObjectNode configuration) {
-        List<String> problems = ConfigurationCheck.problems(configuration, Shape.of(catalogue, schema));
+        List<String> problems = ConfigurationCheck.problems(configuration, OwnershipSchema.of(catalogue, schema));
         if (!problems.isEmpty()) {
             throw ApiException.unclassified("failed to create typed patch object (%s/%s; %s/%s, Kind=%s): %s"
                     .formatted(
@@ -161,18 +162,19 @@ public final class FieldOwnership {
             FieldManager manager,
             boolean isForced,
             String time) {
-        Shape shape = Shape.of(catalogue, type.schema());
-        Owners owners = owners(type, live, manager, time);
+        OwnershipSchema shape = OwnershipSchema.of(catalogue, type.schema());
+        ManagedFields owners = owners(type, live, manager, time);
         owners.follow(type.groupVersion().apiVersion(), shape);
         FieldSet wanted = tracked(type, manager, Comparison.fieldsOf(configuration, shape));
-        Owners.Entry mine = Owners.apply(manager, type.groupVersion().apiVersion(), time, wanted);
-        Owners.Entry last = owners.like(mine);
-        ObjectNode merged = (ObjectNode) Merging.merge(live, configuration, shape);
+        ManagedFields.Entry mine =
+                ManagedFields.apply(manager, type.groupVersion().apiVersion(), time, wanted);
+        ManagedFields.Entry last = owners.like(mine);
+        ObjectNode merged = (ObjectNode) ApplyMerge.merge(live, configuration, shape);
         if (last != null) {
             FieldSet owned = wanted.copy();
             owners.othersThan(mine).forEach(other -> owned.addAll(other.fields()));
-            owned.below(Element.field("metadata")).addSelf(); // the name and the UID have no owner, but stay
-            Merging.prune(merged, last.fields(), owned, shape);
+            owned.below(PathElement.field("metadata")).addSelf(); // the name and the UID have no owner, but stay
+            ApplyMerge.prune(merged, last.fields(), owned, shape);
         }
         Comparison comparison = Comparison.of(live, merged, shape);
         FieldSet changed = ConvertedFields.inAllVersions(type, tracked(type, manager, comparison.changed()));
@@ -184,7 +186,7 @@ public final class FieldOwnership {
         }
         owners.release(changed);
         owners.release(tracked(type, manager, comparison.removed()));
-        owners.put(SameValue.of(live, merged) ? mine.with(wanted, last == null ? "" : last.time()) : mine);
+        owners.put(JsonEquality.of(live, merged) ? mine.with(wanted, last == null ? "" : last.time()) : mine);
         Tree.ensureObject(merged, "metadata").set(MANAGED_FIELDS, owners.toJson());
         if (isKubectl) {
             LastApplied.update(merged, configuration);
@@ -192,11 +194,11 @@ public final class FieldOwnership {
         return merged;
     }
 
-    private Owners owners(ResourceType type, ObjectNode live, FieldManager applier, String time) {
+    private ManagedFields owners(ResourceType type, ObjectNode live, FieldManager applier, String time) {
         JsonNode entries = managedFields(live);
         if (entries.isEmpty() && !live.isEmpty()) {
             entries = afterUpdate(type, Tree.object(), live, new FieldManager(UNTRACKED, applier.subresource()), time);
         }
-        return Owners.parse(entries);
+        return ManagedFields.parse(entries);
     }
 }

@@ -99,12 +99,13 @@ final class FieldSet {
     }
 
     /** Replaces the parts of a list or map that the schema has made atomic by the whole. */
-    void collapseAtomic(Shape shape) {
+    void collapseAtomic(OwnershipSchema shape) {
         children.forEach((element, child) -> {
             if (!child.hasChildren()) {
                 return;
             }
-            Shape below = Element.isField(element) ? shape.field(Element.fieldName(element)) : shape.item();
+            OwnershipSchema below =
+                    PathElement.isField(element) ? shape.field(PathElement.fieldName(element)) : shape.item();
             if (below.isGranular() || below.isAssociative()) {
                 child.collapseAtomic(below);
             } else {
@@ -165,10 +166,10 @@ final class FieldSet {
     private void collect(String prefix, List<String> paths) {
         children.forEach((element, child) -> {
             if (child.holdsSelf) {
-                paths.add(prefix + Element.text(element));
+                paths.add(prefix + PathElement.text(element));
             }
         });
-        children.forEach((element, child) -> child.collect(prefix + Element.text(element), paths));
+        children.forEach((element, child) -> child.collect(prefix + PathElement.text(element), paths));
     }
 
     @Override

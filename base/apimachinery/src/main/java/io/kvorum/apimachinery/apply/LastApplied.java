@@ -21,7 +21,7 @@ final class LastApplied {
     private LastApplied() {}
 
     /** The fields that client-side apply has set and that still have that value: kubectl takes them over without a conflict. */
-    static FieldSet unchangedFields(ObjectNode live, Shape shape) {
+    static FieldSet unchangedFields(ObjectNode live, OwnershipSchema shape) {
         JsonNode last;
         try {
             last = SORTED.readTree(Tree.text(live, "metadata", "annotations", ANNOTATION));

@@ -58,7 +58,7 @@ final class JsonReader {
             if (parser.nextToken() == null) {
                 throw new Document.Unreadable("unexpected end of JSON input");
             }
-            JsonNode root = value(parser, Step.ROOT, progress);
+            JsonNode root = value(parser, DocumentPath.ROOT, progress);
             if (parser.nextToken() != null) {
                 throw new Document.Unreadable("invalid character after top-level value");
             }
@@ -68,7 +68,7 @@ final class JsonReader {
         }
     }
 
-    private JsonNode value(JsonParser parser, Step at, Progress progress) {
+    private JsonNode value(JsonParser parser, DocumentPath at, Progress progress) {
         if (++progress.values > maxValues) {
             throw new Document.Unreadable("the document has more than " + maxValues + " values");
         }
@@ -120,10 +120,10 @@ final class JsonReader {
         };
     }
 
-    private ObjectNode object(JsonParser parser, Step at, Progress progress) {
+    private ObjectNode object(JsonParser parser, DocumentPath at, Progress progress) {
         ObjectNode object = NODES.objectNode();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            Step here = at.field(name);
+            DocumentPath here = at.field(name);
             parser.nextToken();
             if (object.has(name) && progress.duplicates.size() < Limits.MAX_REPORTED_FIELDS) {
                 progress.duplicates.add(here.indexed());
@@ -133,7 +133,7 @@ final class JsonReader {
         return object;
     }
 
-    private ArrayNode array(JsonParser parser, Step at, Progress progress) {
+    private ArrayNode array(JsonParser parser, DocumentPath at, Progress progress) {
         ArrayNode array = NODES.arrayNode();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             array.add(value(parser, at.index(array.size()), progress));

@@ -18,7 +18,7 @@ public final class Negotiation {
     private Negotiation() {}
 
     /** Like {@link #answer(String, boolean, boolean)}, without protobuf. */
-    public static Accepted answer(String accept, boolean mayTransform) {
+    public static NegotiatedFormat answer(String accept, boolean mayTransform) {
         return answer(accept, mayTransform, false);
     }
 
@@ -30,12 +30,12 @@ public final class Negotiation {
      * @param mayBeProtobuf whether the kind supports protobuf; tables never do
      * @throws ApiException 406 if no acceptable type is supported
      */
-    public static Accepted answer(String accept, boolean mayTransform, boolean mayBeProtobuf) {
+    public static NegotiatedFormat answer(String accept, boolean mayTransform, boolean mayBeProtobuf) {
         if (accept.isBlank()) {
-            return new Accepted(Encoding.JSON, Representation.OBJECT, "", false);
+            return new NegotiatedFormat(Encoding.JSON, Representation.OBJECT, "", false);
         }
         for (MediaType wanted : MediaType.parseAccept(accept)) {
-            Optional<Accepted> accepted = offer(wanted, mayTransform, mayBeProtobuf ? ALL : TEXTS);
+            Optional<NegotiatedFormat> accepted = offer(wanted, mayTransform, mayBeProtobuf ? ALL : TEXTS);
             if (accepted.isPresent()) {
                 return accepted.get();
             }
@@ -44,7 +44,7 @@ public final class Negotiation {
                 "only the following media types are accepted: " + names(mayBeProtobuf ? ALL : TEXTS));
     }
 
-    private static Optional<Accepted> offer(MediaType wanted, boolean mayTransform, List<Encoding> spoken) {
+    private static Optional<NegotiatedFormat> offer(MediaType wanted, boolean mayTransform, List<Encoding> spoken) {
         Optional<Encoding> encoding =
                 spoken.stream().filter(each -> wanted.covers(each.mediaType())).findFirst();
         Optional<Representation> representation = representation(wanted);
@@ -56,7 +56,7 @@ public final class Negotiation {
             return Optional.empty();
         }
         String pretty = wanted.parameter("pretty");
-        return Optional.of(new Accepted(
+        return Optional.of(new NegotiatedFormat(
                 encoding.get(),
                 representation.get(),
                 isPlain ? "" : wanted.parameter("v"),

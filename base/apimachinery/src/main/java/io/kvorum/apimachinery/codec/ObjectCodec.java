@@ -35,7 +35,7 @@ public final class ObjectCodec {
      *
      * @throws ApiException 400 if it is not an object of the target type or fails strict validation; 413 if it is too large
      */
-    public Decoded decode(byte[] body, Encoding encoding, Target target, FieldValidation validation) {
+    public Decoded decode(byte[] body, Encoding encoding, DecodeTarget target, FieldValidation validation) {
         if (encoding == Encoding.PROTOBUF) {
             ObjectNode object = protobuf(body, target);
             return conform(object, target, validation, List.of());
@@ -61,12 +61,12 @@ public final class ObjectCodec {
      *
      * @throws ApiException 400 as {@link #decode}
      */
-    public Decoded conform(ObjectNode object, Target target, FieldValidation validation) {
+    public Decoded conform(ObjectNode object, DecodeTarget target, FieldValidation validation) {
         identify(object, target);
         return conform(object, target, validation, List.of());
     }
 
-    private ObjectNode protobuf(byte[] body, Target target) {
+    private ObjectNode protobuf(byte[] body, DecodeTarget target) {
         ProtobufCodec protobuf = ProtobufCodec.builtIn();
         if (!protobuf.knows(target.schema())) {
             throw Negotiation.onlyText();
@@ -105,7 +105,7 @@ public final class ObjectCodec {
         }
     }
 
-    private Document document(byte[] body, Encoding encoding, Target target) {
+    private Document document(byte[] body, Encoding encoding, DecodeTarget target) {
         refuseTooLarge(body);
         try {
             return encoding == Encoding.YAML ? yaml.read(body) : json.read(body);
@@ -114,7 +114,7 @@ public final class ObjectCodec {
         }
     }
 
-    private static ApiException unrecognized(byte[] body, Target target, String why) {
+    private static ApiException unrecognized(byte[] body, DecodeTarget target, String why) {
         return ApiException.badRequest("the object provided is unrecognized (must be of type %s): %s (%s)"
                 .formatted(target.kind().kind(), why, summary(body)));
     }
@@ -131,7 +131,7 @@ public final class ObjectCodec {
     }
 
     /** Only built-in types get their kind and apiVersion from the URL. */
-    private void requireIdentityOfCustomResource(ObjectNode object, byte[] body, Target target) {
+    private void requireIdentityOfCustomResource(ObjectNode object, byte[] body, DecodeTarget target) {
         boolean isCustom = catalogue
                 .schema(target.schema())
                 .filter(schema -> schema.keeps() != Keeps.VALUES)
@@ -145,13 +145,13 @@ public final class ObjectCodec {
     }
 
     /** Checks apiVersion and kind against what was expected, and fills them in where the client left them out. */
-    private static void identify(ObjectNode object, Target target) {
+    private static void identify(ObjectNode object, DecodeTarget target) {
         checkIdentity(Tree.text(object, "apiVersion"), Tree.text(object, "kind"), target);
         Tree.fill(object, "apiVersion", target.kind().groupVersion().apiVersion());
         Tree.fill(object, "kind", target.kind().kind());
     }
 
-    private static void checkIdentity(String apiVersion, String kind, Target target) {
+    private static void checkIdentity(String apiVersion, String kind, DecodeTarget target) {
         String expectedVersion = target.kind().groupVersion().apiVersion();
         if (!kind.isEmpty() && !kind.equals(target.kind().kind())) {
             throw wrongKind(apiVersion, kind, target);
@@ -163,7 +163,7 @@ public final class ObjectCodec {
         }
     }
 
-    private static ApiException wrongKind(String apiVersion, String kind, Target target) {
+    private static ApiException wrongKind(String apiVersion, String kind, DecodeTarget target) {
         GroupVersion version = GroupVersion.parse(apiVersion);
         return ApiException.badRequest(
                 "%s in version \"%s\" cannot be handled as a %s: converting (%s.%s) to (%s.%s): unknown conversion"
@@ -177,8 +177,9 @@ public final class ObjectCodec {
                                 target.kind().kind()));
     }
 
-    private Decoded conform(ObjectNode object, Target target, FieldValidation validation, List<String> duplicates) {
-        Conformer conformer = new Conformer(catalogue);
+    private Decoded conform(
+            ObjectNode object, DecodeTarget target, FieldValidation validation, List<String> duplicates) {
+        SchemaCoercion conformer = new SchemaCoercion(catalogue);
         try {
             conformer.conform(object, target.schema());
         } catch (TypeMismatch e) {
@@ -199,7 +200,7 @@ public final class ObjectCodec {
         };
     }
 
-    private static ApiException cannotBeHandled(Target target, String why) {
+    private static ApiException cannotBeHandled(DecodeTarget target, String why) {
         return ApiException.badRequest("%s in version \"%s\" cannot be handled as a %s: %s"
                 .formatted(
                         target.kind().kind(),

@@ -35,7 +35,7 @@ final class ScalarForm {
 
     private ScalarForm() {}
 
-    static JsonNode canonical(JsonNode value, Scalar type, String struct, Step at) {
+    static JsonNode canonical(JsonNode value, Scalar type, String struct, DocumentPath at) {
         boolean fits = switch (type.form()) {
             case STRING, TIME, MICRO_TIME, DURATION -> value.isString();
             case BASE64 -> value.isString() || value.isArray();
@@ -182,7 +182,7 @@ final class ScalarForm {
     }
 
     /** Go also accepts bytes as a list of numbers. */
-    private static byte[] bytes(JsonNode numbers, String struct, Step at, Scalar type) {
+    private static byte[] bytes(JsonNode numbers, String struct, DocumentPath at, Scalar type) {
         byte[] bytes = new byte[numbers.size()];
         for (int i = 0; i < bytes.length; i++) {
             JsonNode number = numbers.get(i);

@@ -17,7 +17,7 @@ final class TypeMismatch extends RuntimeException {
         return problem;
     }
 
-    static TypeMismatch of(JsonNode value, String struct, Step at, FieldType type) {
+    static TypeMismatch of(JsonNode value, String struct, DocumentPath at, FieldType type) {
         return new TypeMismatch("json: cannot unmarshal %s into Go struct field %s.%s of type %s"
                 .formatted(word(value), shortName(struct), at.plain(), goType(type)));
     }

@@ -65,7 +65,7 @@ final class YamlReader {
 
     private Document document(Node root) {
         Conversion conversion = new Conversion(limits);
-        return new Document(conversion.value(root, Step.ROOT, 0), conversion.duplicates);
+        return new Document(conversion.value(root, DocumentPath.ROOT, 0), conversion.duplicates);
     }
 
     private static Document.Unreadable unreadable(RuntimeException cause) {
@@ -95,7 +95,7 @@ final class YamlReader {
             this.limits = limits;
         }
 
-        JsonNode value(Node node, Step at, int depth) {
+        JsonNode value(Node node, DocumentPath at, int depth) {
             if (node instanceof ScalarNode scalar) {
                 chars += scalar.getValue().length();
             }
@@ -111,14 +111,14 @@ final class YamlReader {
             };
         }
 
-        private ObjectNode object(MappingNode mapping, Step at, int depth) {
+        private ObjectNode object(MappingNode mapping, DocumentPath at, int depth) {
             ObjectNode object = NODES.objectNode();
             for (NodeTuple tuple : mapping.getValue()) {
                 if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
                     throw new Document.Unreadable("error converting YAML to JSON: a key is not a plain value");
                 }
                 String name = YamlScalars.key(key);
-                Step here = at.field(name);
+                DocumentPath here = at.field(name);
                 chars += key.getValue().length();
                 if (object.has(name) && duplicates.size() < Limits.MAX_REPORTED_FIELDS) {
                     duplicates.add(here.indexed());
@@ -128,7 +128,7 @@ final class YamlReader {
             return object;
         }
 
-        private ArrayNode array(SequenceNode sequence, Step at, int depth) {
+        private ArrayNode array(SequenceNode sequence, DocumentPath at, int depth) {
             ArrayNode array = NODES.arrayNode();
             for (Node item : sequence.getValue()) {
                 array.add(value(item, at.index(array.size()), depth + 1));

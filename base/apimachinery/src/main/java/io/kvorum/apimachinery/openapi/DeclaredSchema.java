@@ -17,17 +17,17 @@ final class DeclaredSchema {
         return declared.isObject() && declared.findValue("x-kubernetes-embedded-resource") == null;
     }
 
-    static JsonNode published(JsonNode declared, Dialect dialect) {
+    static JsonNode published(JsonNode declared, OpenApiVersion dialect) {
         JsonNode copy = declared.deepCopy();
         convert(copy, dialect);
         return copy;
     }
 
-    private static void convert(JsonNode node, Dialect dialect) {
+    private static void convert(JsonNode node, OpenApiVersion dialect) {
         if (!(node instanceof ObjectNode schema)) {
             return;
         }
-        if (dialect == Dialect.V2) {
+        if (dialect == OpenApiVersion.V2) {
             removeWhatV2Lacks(schema);
         } else if (Tree.flag(schema, "x-kubernetes-int-or-string") && !schema.has("anyOf") && !schema.has("allOf")) {
             ArrayNode alternatives = schema.putArray("anyOf");

@@ -33,7 +33,7 @@ public final class OpenApiV2 {
     private final Supplier<List<RemoteSchemas>> remote;
     private final String serverVersion;
     private final JsonMapper mapper = new JsonMapper();
-    private final PackedDocuments packed = new PackedDocuments();
+    private final CompressedDocuments packed = new CompressedDocuments();
 
     /**
      * @param remote the schemas of aggregated API servers; local definitions win if names collide
@@ -80,7 +80,7 @@ public final class OpenApiV2 {
             remotePaths(all).forEachEntry(out::writePOJOProperty);
             out.writeEndObject();
             out.writeObjectPropertyStart("definitions");
-            SchemaJson schemas = new SchemaJson(catalogue, Dialect.V2, out);
+            SchemaJson schemas = new SchemaJson(catalogue, OpenApiVersion.V2, out);
             SchemaClosure.of(catalogue, all).forEach(schemas::write);
             schemas.writeForms();
             remoteDefinitions(all).forEachEntry(out::writePOJOProperty);
@@ -96,7 +96,7 @@ public final class OpenApiV2 {
         List<PathItem> all = paths();
         all.forEach(item -> document.paths(tree(out -> PathJsonV2.writePath(out, item, catalogue))));
         for (String schema : SchemaClosure.of(catalogue, all)) {
-            document.definitions(tree(out -> new SchemaJson(catalogue, Dialect.V2, out).write(schema)));
+            document.definitions(tree(out -> new SchemaJson(catalogue, OpenApiVersion.V2, out).write(schema)));
         }
         document.definitions(forms());
         document.paths(remotePaths(all));
@@ -110,7 +110,7 @@ public final class OpenApiV2 {
     }
 
     private JsonNode forms() {
-        return tree(out -> new SchemaJson(catalogue, Dialect.V2, out).writeForms());
+        return tree(out -> new SchemaJson(catalogue, OpenApiVersion.V2, out).writeForms());
     }
 
     private ObjectNode remotePaths(List<PathItem> own) {

@@ -24,7 +24,7 @@ public final class OpenApiV3 {
     private final Catalogue catalogue;
     private final String serverVersion;
     private final JsonMapper mapper = new JsonMapper();
-    private final PackedDocuments packed = new PackedDocuments();
+    private final CompressedDocuments packed = new CompressedDocuments();
 
     /** @param serverVersion such as v1.36.3+k3s1 */
     public OpenApiV3(Catalogue catalogue, String serverVersion) {
@@ -72,7 +72,7 @@ public final class OpenApiV3 {
             out.writeEndObject();
             out.writeObjectPropertyStart("components");
             out.writeObjectPropertyStart("schemas");
-            SchemaJson schemas = new SchemaJson(catalogue, Dialect.V3, out);
+            SchemaJson schemas = new SchemaJson(catalogue, OpenApiVersion.V3, out);
             SchemaClosure.of(catalogue, paths).forEach(schemas::write);
             schemas.writeForms();
             out.writeEndObject();
@@ -147,7 +147,7 @@ public final class OpenApiV3 {
         for (String mediaType : mediaTypes) {
             out.writeObjectPropertyStart(mediaType);
             out.writeObjectPropertyStart("schema");
-            out.writeStringProperty("$ref", Dialect.V3.reference(schema));
+            out.writeStringProperty("$ref", OpenApiVersion.V3.reference(schema));
             out.writeEndObject();
             out.writeEndObject();
         }

@@ -67,7 +67,7 @@ final class PathJsonV2 {
 
     private static void writeSchema(JsonGenerator out, String schema) {
         out.writeObjectPropertyStart("schema");
-        out.writeStringProperty("$ref", Dialect.V2.reference(schema));
+        out.writeStringProperty("$ref", OpenApiVersion.V2.reference(schema));
         out.writeEndObject();
     }
 

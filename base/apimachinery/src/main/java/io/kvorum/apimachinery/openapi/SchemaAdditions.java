@@ -28,12 +28,12 @@ final class SchemaAdditions {
     }
 
     /** Merges an entry into a definition, and returns the definition. */
-    static ObjectNode addTo(ObjectNode definition, String name, Dialect dialect) {
+    static ObjectNode addTo(ObjectNode definition, String name, OpenApiVersion dialect) {
         merge(definition, BY_NAME.path(name), dialect);
         return definition;
     }
 
-    private static void merge(ObjectNode target, JsonNode addition, Dialect dialect) {
+    private static void merge(ObjectNode target, JsonNode addition, OpenApiVersion dialect) {
         addition.forEachEntry((key, value) -> {
             if (value.isNull()) {
                 target.remove(key);
@@ -45,7 +45,7 @@ final class SchemaAdditions {
         });
         if (addition.has(REFERENCE)) {
             // OpenAPI 3.0 ignores the keywords beside a reference.
-            ObjectNode holder = dialect == Dialect.V3 && !target.isEmpty()
+            ObjectNode holder = dialect == OpenApiVersion.V3 && !target.isEmpty()
                     ? target.putArray("allOf").addObject()
                     : target;
             holder.put(REFERENCE, dialect.reference(Tree.text(addition, REFERENCE)));

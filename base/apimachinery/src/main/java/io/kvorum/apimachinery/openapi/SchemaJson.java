@@ -36,10 +36,10 @@ final class SchemaJson {
             ScaleIOVolumeSource.fsType ScaleIOVolumeSource.storageMode""".split("\\s"));
 
     private final Catalogue catalogue;
-    private final Dialect dialect;
+    private final OpenApiVersion dialect;
     private final JsonGenerator out;
 
-    SchemaJson(Catalogue catalogue, Dialect dialect, JsonGenerator out) {
+    SchemaJson(Catalogue catalogue, OpenApiVersion dialect, JsonGenerator out) {
         this.catalogue = catalogue;
         this.dialect = dialect;
         this.out = out;
@@ -60,7 +60,7 @@ final class SchemaJson {
     private void writeForm(String name, String description, String format, String alternative) {
         out.writeObjectPropertyStart(name);
         out.writeStringProperty("description", description);
-        if (dialect == Dialect.V3 && !alternative.isEmpty()) {
+        if (dialect == OpenApiVersion.V3 && !alternative.isEmpty()) {
             out.writeArrayPropertyStart("oneOf");
             (name.equals(QUANTITY) ? List.of("string", alternative) : List.of(alternative, "string"))
                     .forEach(this::writeType);
@@ -173,7 +173,7 @@ final class SchemaJson {
         Traits traits = field.traits();
         if (!traits.isNullable()) {
             writeType(field.type(), true);
-        } else if (dialect == Dialect.V3) { // the other one has no null
+        } else if (dialect == OpenApiVersion.V3) { // the other one has no null
             writeType(field.type(), true);
             out.writeBooleanProperty("nullable", true);
         }
@@ -191,7 +191,7 @@ final class SchemaJson {
     /** Version 2 has no defaults. Version 3 has those of custom resources and the few that built-in types declare. */
     private boolean publishesDefault(ObjectSchema schema, Field field) {
         String type = schema.name().substring(schema.name().lastIndexOf('.') + 1);
-        return dialect == Dialect.V3
+        return dialect == OpenApiVersion.V3
                 && (schema.keeps() != Keeps.VALUES || DECLARED_DEFAULTS.contains(type + "." + field.name()));
     }
 
@@ -263,7 +263,7 @@ final class SchemaJson {
     }
 
     private void writeReference(String schema, boolean hasNeighbours) {
-        if (hasNeighbours && dialect == Dialect.V3) {
+        if (hasNeighbours && dialect == OpenApiVersion.V3) {
             out.writeArrayPropertyStart("allOf");
             out.writeStartObject();
             out.writeStringProperty("$ref", dialect.reference(schema));

@@ -2,7 +2,7 @@ package io.kvorum.apimachinery.patch;
 
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.TreeSize;
-import io.kvorum.apimachinery.patch.Pointer.NotThere;
+import io.kvorum.apimachinery.patch.JsonPointer.NotThere;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
@@ -17,17 +17,17 @@ public final class JsonPatch implements Patch {
     private static final int MAX_OPERATIONS = 10_000;
 
     private sealed interface Operation {
-        record Add(Pointer path, JsonNode value) implements Operation {}
+        record Add(JsonPointer path, JsonNode value) implements Operation {}
 
-        record Remove(Pointer path) implements Operation {}
+        record Remove(JsonPointer path) implements Operation {}
 
-        record Replace(Pointer path, JsonNode value) implements Operation {}
+        record Replace(JsonPointer path, JsonNode value) implements Operation {}
 
-        record Move(Pointer from, Pointer path) implements Operation {}
+        record Move(JsonPointer from, JsonPointer path) implements Operation {}
 
-        record Copy(Pointer from, Pointer path) implements Operation {}
+        record Copy(JsonPointer from, JsonPointer path) implements Operation {}
 
-        record Test(Pointer path, JsonNode value) implements Operation {}
+        record Test(JsonPointer path, JsonNode value) implements Operation {}
     }
 
     private final JsonNode document;
@@ -60,7 +60,7 @@ public final class JsonPatch implements Patch {
 
     private static Operation operation(JsonNode item) {
         String name = Tree.text(item, "op");
-        Pointer path = pointer(item, "path");
+        JsonPointer path = pointer(item, "path");
         return switch (name) {
             case "add" -> new Operation.Add(path, value(item));
             case "replace" -> new Operation.Replace(path, value(item));
@@ -72,12 +72,12 @@ public final class JsonPatch implements Patch {
         };
     }
 
-    private static Pointer pointer(JsonNode item, String field) {
+    private static JsonPointer pointer(JsonNode item, String field) {
         if (!item.path(field).isString()) {
             throw ApiException.unprocessable();
         }
         try {
-            return Pointer.parse(item.path(field).stringValue());
+            return JsonPointer.parse(item.path(field).stringValue());
         } catch (NotThere e) {
             throw ApiException.unprocessable();
         }
@@ -117,16 +117,16 @@ public final class JsonPatch implements Patch {
 
     private static JsonNode apply(Operation operation, JsonNode root) {
         return switch (operation) {
-            case Operation.Add(Pointer path, JsonNode value) -> path.add(root, value.deepCopy());
-            case Operation.Remove(Pointer path) -> {
+            case Operation.Add(JsonPointer path, JsonNode value) -> path.add(root, value.deepCopy());
+            case Operation.Remove(JsonPointer path) -> {
                 path.remove(root);
                 yield root;
             }
-            case Operation.Replace(Pointer path, JsonNode value) -> path.replace(root, value.deepCopy());
-            case Operation.Copy(Pointer from, Pointer path) ->
+            case Operation.Replace(JsonPointer path, JsonNode value) -> path.replace(root, value.deepCopy());
+            case Operation.Copy(JsonPointer from, JsonPointer path) ->
                 path.add(root, from.read(root).deepCopy());
-            case Operation.Move(Pointer from, Pointer path) -> path.add(root, from.remove(root));
-            case Operation.Test(Pointer path, JsonNode value) -> {
+            case Operation.Move(JsonPointer from, JsonPointer path) -> path.add(root, from.remove(root));
+            case Operation.Test(JsonPointer path, JsonNode value) -> {
                 test(path, value, root);
                 yield root;
             }
@@ -134,10 +134,10 @@ public final class JsonPatch implements Patch {
     }
 
     /** As in upstream's library, a test for null also passes for an absent value. */
-    private static void test(Pointer path, JsonNode expected, JsonNode root) {
+    private static void test(JsonPointer path, JsonNode expected, JsonNode root) {
         JsonNode found = path.read(root);
         boolean isNothing = found.isNull() && (expected.isNull() || expected.isMissingNode());
-        if (!isNothing && !SameValue.of(found, expected)) {
+        if (!isNothing && !JsonEquality.of(found, expected)) {
             throw new NotThere("testing value " + path + " failed");
         }
     }

@@ -18,12 +18,12 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class KeyedElements {
     private final List<JsonNode> elements;
-    private final MergeShape shape;
+    private final MergeSchema shape;
     private final List<JsonNode> order;
     private final Set<Integer> changed = new HashSet<>();
 
     /** @param order the merge keys of all resulting elements, if the patch lists them; otherwise empty */
-    KeyedElements(List<JsonNode> elements, MergeShape shape, List<JsonNode> order) {
+    KeyedElements(List<JsonNode> elements, MergeSchema shape, List<JsonNode> order) {
         this.elements = new ArrayList<>(elements);
         this.shape = shape;
         this.order = order;

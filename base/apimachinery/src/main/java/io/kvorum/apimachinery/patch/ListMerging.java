@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ListMerging {
     private ListMerging() {}
 
-    static ArrayNode merge(ArrayNode original, ArrayNode patch, MergeShape shape) {
+    static ArrayNode merge(ArrayNode original, ArrayNode patch, MergeSchema shape) {
         List<JsonNode> before = List.copyOf(original.values());
         List<JsonNode> changes = new ArrayList<>(patch.values());
         List<JsonNode> merged = merged(before, changes, List.of(), shape);
@@ -27,7 +27,7 @@ final class ListMerging {
     }
 
     /** Like {@link #merge}, but the elements that {@code $setElementOrder} names come in its order. */
-    static ArrayNode mergeInOrder(ArrayNode original, ArrayNode patch, ArrayNode order, MergeShape shape) {
+    static ArrayNode mergeInOrder(ArrayNode original, ArrayNode patch, ArrayNode order, MergeSchema shape) {
         List<JsonNode> before = List.copyOf(original.values());
         List<JsonNode> changes = List.copyOf(patch.values());
         List<JsonNode> orderedKeys = keys(List.copyOf(order.values()), shape);
@@ -38,7 +38,7 @@ final class ListMerging {
         return arranged(merged(before, changes, orderedKeys, shape), orderedKeys, before, shape);
     }
 
-    private static void checkOrder(List<JsonNode> changes, List<JsonNode> order, MergeShape shape) {
+    private static void checkOrder(List<JsonNode> changes, List<JsonNode> order, MergeSchema shape) {
         int at = -1;
         for (JsonNode change : changes) {
             if (Directive.isPresent(change)) {
@@ -56,7 +56,7 @@ final class ListMerging {
     }
 
     private static List<JsonNode> merged(
-            List<JsonNode> before, List<JsonNode> changes, List<JsonNode> order, MergeShape shape) {
+            List<JsonNode> before, List<JsonNode> changes, List<JsonNode> order, MergeSchema shape) {
         if (shape.mergeKey().isEmpty()) {
             List<JsonNode> all = new ArrayList<>(before);
             all.addAll(changes);
@@ -78,7 +78,7 @@ final class ListMerging {
     }
 
     /** Returns the value that identifies an element. */
-    private static JsonNode key(JsonNode element, MergeShape shape) {
+    private static JsonNode key(JsonNode element, MergeSchema shape) {
         if (shape.mergeKey().isEmpty()) {
             return element;
         }
@@ -89,7 +89,7 @@ final class ListMerging {
                 "map: %s does not contain declared merge key: %s".formatted(element, shape.mergeKey()));
     }
 
-    private static List<JsonNode> keys(List<JsonNode> elements, MergeShape shape) {
+    private static List<JsonNode> keys(List<JsonNode> elements, MergeSchema shape) {
         return elements.stream().map(element -> key(element, shape)).toList();
     }
 
@@ -98,7 +98,7 @@ final class ListMerging {
      * order c a becomes b c a, because b preceded c.
      */
     private static ArrayNode arranged(
-            List<JsonNode> elements, List<JsonNode> order, List<JsonNode> before, MergeShape shape) {
+            List<JsonNode> elements, List<JsonNode> order, List<JsonNode> before, MergeSchema shape) {
         List<JsonNode> beforeKeys =
                 before.stream().map(item -> keyOrNothing(item, shape)).toList();
         Set<JsonNode> isOrdered = order.stream().collect(Collectors.toSet());
@@ -113,7 +113,7 @@ final class ListMerging {
     }
 
     private static ArrayNode interleaved(
-            List<JsonNode> others, List<JsonNode> named, List<JsonNode> beforeKeys, MergeShape shape) {
+            List<JsonNode> others, List<JsonNode> named, List<JsonNode> beforeKeys, MergeSchema shape) {
         ArrayNode list = Tree.array();
         int other = 0;
         int next = 0;
@@ -125,13 +125,13 @@ final class ListMerging {
         return list;
     }
 
-    private static boolean stoodBefore(JsonNode first, JsonNode second, List<JsonNode> beforeKeys, MergeShape shape) {
+    private static boolean stoodBefore(JsonNode first, JsonNode second, List<JsonNode> beforeKeys, MergeSchema shape) {
         int firstAt = beforeKeys.indexOf(keyOrNothing(first, shape));
         int secondAt = beforeKeys.indexOf(keyOrNothing(second, shape));
         return firstAt >= 0 && secondAt >= 0 && firstAt < secondAt;
     }
 
-    private static JsonNode keyOrNothing(JsonNode element, MergeShape shape) {
+    private static JsonNode keyOrNothing(JsonNode element, MergeSchema shape) {
         return shape.mergeKey().isEmpty() ? element : element.path(shape.mergeKey());
     }
 }

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class StrategicMerge {
     private StrategicMerge() {}
 
-    static ObjectNode objects(ObjectNode original, ObjectNode patch, MergeShape shape) {
+    static ObjectNode objects(ObjectNode original, ObjectNode patch, MergeSchema shape) {
         return switch (Directive.of(patch)) {
             case REPLACE -> withoutDirectives(patch);
             case DELETE -> Tree.object();
@@ -23,7 +23,7 @@ final class StrategicMerge {
         };
     }
 
-    private static ObjectNode merge(ObjectNode original, ObjectNode patch, MergeShape shape) {
+    private static ObjectNode merge(ObjectNode original, ObjectNode patch, MergeSchema shape) {
         patch.remove(Directive.FIELD);
         retainKeys(original, patch);
         reorderedLists(original, patch, shape);
@@ -42,7 +42,7 @@ final class StrategicMerge {
     }
 
     /** Returns the patched value of one field. If the original is absent or of another type, the patch merges into an empty value. */
-    private static JsonNode value(JsonNode original, JsonNode change, MergeShape shape) {
+    private static JsonNode value(JsonNode original, JsonNode change, MergeSchema shape) {
         return switch (change) {
             case ObjectNode object ->
                 objects(original instanceof ObjectNode present ? present : Tree.object(), object, shape);
@@ -75,7 +75,7 @@ final class StrategicMerge {
     }
 
     /** Merges the lists that come with {@code $setElementOrder} and puts their elements into that order. */
-    private static void reorderedLists(ObjectNode original, ObjectNode patch, MergeShape shape) {
+    private static void reorderedLists(ObjectNode original, ObjectNode patch, MergeSchema shape) {
         for (String directive : List.copyOf(patch.propertyNames())) {
             if (!directive.startsWith(Directive.SET_ELEMENT_ORDER)) {
                 continue;

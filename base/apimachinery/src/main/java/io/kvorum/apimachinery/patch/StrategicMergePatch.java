@@ -10,9 +10,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** A strategic merge patch, which merges lists by the keys in the schema and supports the {@code $} directives. */
 public final class StrategicMergePatch implements Patch {
     private final ObjectNode document;
-    private final MergeShape shape;
+    private final MergeSchema shape;
 
-    private StrategicMergePatch(ObjectNode document, MergeShape shape) {
+    private StrategicMergePatch(ObjectNode document, MergeSchema shape) {
         this.document = document;
         this.shape = shape;
     }
@@ -25,7 +25,7 @@ public final class StrategicMergePatch implements Patch {
     public static StrategicMergePatch of(JsonNode document, Catalogue catalogue, String schema) {
         if ((document.isNull() ? Tree.object() : document) instanceof ObjectNode object) {
             WholeNumbers.in(object);
-            return new StrategicMergePatch(object, MergeShape.of(catalogue, schema));
+            return new StrategicMergePatch(object, MergeSchema.of(catalogue, schema));
         }
         throw ApiException.badRequest("invalid JSON document");
     }

@@ -190,7 +190,8 @@ final class MessageDecoder {
         if (!isSet) {
             return null;
         }
-        return NODES.stringNode(kind == FieldKind.TIME ? TimeText.seconds(seconds) : TimeText.micros(seconds, nanos));
+        return NODES.stringNode(
+                kind == FieldKind.TIME ? Timestamps.seconds(seconds) : Timestamps.micros(seconds, nanos));
     }
 
     private JsonNode quantity() {

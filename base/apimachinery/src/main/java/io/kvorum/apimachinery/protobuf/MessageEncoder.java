@@ -108,7 +108,7 @@ final class MessageEncoder {
     /** An empty string becomes an empty message, which is Go's zero time. */
     private void time(MessageField field, String text) {
         if (!text.isEmpty()) {
-            Instant time = TimeText.parse(text);
+            Instant time = Timestamps.parse(text);
             out.number(2, field.kind() == FieldKind.TIME ? 0 : time.getNano() / 1000 * 1000);
             out.number(1, time.getEpochSecond());
         }
@@ -170,7 +170,7 @@ final class MessageEncoder {
         try {
             return Base64.getMimeDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new UnfitTree("the field %s is not valid base64".formatted(field.jsonName()));
+            throw new SchemaMismatch("the field %s is not valid base64".formatted(field.jsonName()));
         }
     }
 
@@ -181,7 +181,8 @@ final class MessageEncoder {
         return form.cast(value);
     }
 
-    private static UnfitTree unfit(MessageField field, JsonNode value) {
-        return new UnfitTree("the field %s holds a value of type %s".formatted(field.jsonName(), value.getNodeType()));
+    private static SchemaMismatch unfit(MessageField field, JsonNode value) {
+        return new SchemaMismatch(
+                "the field %s holds a value of type %s".formatted(field.jsonName(), value.getNodeType()));
     }
 }

@@ -65,7 +65,7 @@ public final class ProtobufCodec {
      */
     public ObjectNode decodeStored(byte[] bytes) {
         Envelope envelope = Envelope.read(bytes);
-        String served = FormerVersions.served(envelope.apiVersion(), envelope.kind());
+        String served = RemovedVersions.served(envelope.apiVersion(), envelope.kind());
         if (served == null) {
             return decode(bytes, envelope, schema(envelope.apiVersion(), envelope.kind()), Long.MAX_VALUE);
         }

@@ -23,7 +23,11 @@ public final class Tables {
      * @param version of meta.k8s.io, {@code v1} or {@code v1beta1}
      */
     public ObjectNode ofList(
-            Layout layout, List<ObjectNode> objects, JsonNode listMetadata, IncludeObject include, String version) {
+            TableLayout layout,
+            List<ObjectNode> objects,
+            JsonNode listMetadata,
+            IncludeObject include,
+            String version) {
         ObjectNode table = head(listMetadata, version);
         ArrayNode columns = table.putArray("columnDefinitions");
         layout.columns().forEach(column -> columns.add(column.toJson()));
@@ -33,13 +37,13 @@ public final class Tables {
     }
 
     /** A table of one object. */
-    public ObjectNode of(Layout layout, ObjectNode object, IncludeObject include, String version) {
+    public ObjectNode of(TableLayout layout, ObjectNode object, IncludeObject include, String version) {
         return ofList(layout, List.of(object), resourceVersion(object), include, version);
     }
 
     /** Returns the table of a watch event. Only the first event of a stream includes the column definitions. */
     public ObjectNode ofEvent(
-            Layout layout, ObjectNode object, IncludeObject include, String version, boolean isFirst) {
+            TableLayout layout, ObjectNode object, IncludeObject include, String version, boolean isFirst) {
         ObjectNode table = of(layout, object, include, version);
         if (!isFirst) {
             table.putNull("columnDefinitions");
@@ -62,7 +66,7 @@ public final class Tables {
     }
 
     /** One element of a table's rows. */
-    public ObjectNode row(Layout layout, ObjectNode object, IncludeObject include, String version) {
+    public ObjectNode row(TableLayout layout, ObjectNode object, IncludeObject include, String version) {
         Row row = new Row(object, clock.instant());
         layout.cells().accept(row);
         ObjectNode line = Tree.object();

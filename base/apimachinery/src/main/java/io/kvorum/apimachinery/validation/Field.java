@@ -17,12 +17,12 @@ import tools.jackson.databind.JsonNode;
  */
 public final class Field {
     private final JsonNode value;
-    private final Problems problems;
+    private final ValidationErrors problems;
     private final @Nullable Field parent;
     private final String step;
     private final boolean isSubscript;
 
-    private Field(JsonNode value, Problems problems, @Nullable Field parent, String step, boolean isSubscript) {
+    private Field(JsonNode value, ValidationErrors problems, @Nullable Field parent, String step, boolean isSubscript) {
         this.value = value;
         this.problems = problems;
         this.parent = parent;
@@ -30,11 +30,11 @@ public final class Field {
         this.isSubscript = isSubscript;
     }
 
-    public static Field root(JsonNode object, Problems problems) {
-        return of(object, Place.ROOT, problems);
+    public static Field root(JsonNode object, ValidationErrors problems) {
+        return of(object, ValidationPath.ROOT, problems);
     }
 
-    public static Field of(JsonNode value, Place at, Problems problems) {
+    public static Field of(JsonNode value, ValidationPath at, ValidationErrors problems) {
         return new Field(Tree.at(value), problems, null, at.path(), false);
     }
 
@@ -78,14 +78,14 @@ public final class Field {
         return new Field(value, problems, null, path, false);
     }
 
-    public Place place() {
+    public ValidationPath place() {
         if (parent == null) {
-            return new Place(step);
+            return new ValidationPath(step);
         }
         return isSubscript ? parent.place().key(step) : parent.place().field(step);
     }
 
-    public Problems problems() {
+    public ValidationErrors problems() {
         return problems;
     }
 
@@ -185,7 +185,7 @@ public final class Field {
 
     public void notNegative() {
         if (number() < 0) {
-            invalid(Problems.NOT_NEGATIVE);
+            invalid(ValidationErrors.NOT_NEGATIVE);
         }
     }
 
@@ -218,7 +218,7 @@ public final class Field {
 
     public void unchanged(JsonNode before) {
         if (!value.equals(before)) {
-            invalid(Problems.IMMUTABLE);
+            invalid(ValidationErrors.IMMUTABLE);
         }
     }
 

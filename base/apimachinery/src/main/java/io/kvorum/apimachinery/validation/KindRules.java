@@ -9,25 +9,25 @@ public interface KindRules {
     KindRules NONE = (object, problems) -> {};
 
     /** Validates every new or updated object. An update may keep errors that the stored object already has. */
-    void check(ObjectNode object, Problems problems);
+    void check(ObjectNode object, ValidationErrors problems);
 
     /** Validates only new objects. */
-    default void checkNew(ObjectNode object, Problems problems) {}
+    default void checkNew(ObjectNode object, ValidationErrors problems) {}
 
     /** Validates the changes of an update, such as to immutable fields. */
-    default void checkChange(ObjectNode object, ObjectNode before, Problems problems) {}
+    default void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {}
 
     /** Restricts changes of the metadata, which every update and every subresource can make. */
-    default void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {}
+    default void checkMetadataChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {}
 
     /** Validates a write to the status subresource. */
-    default void checkStatus(ObjectNode object, Problems problems) {}
+    default void checkStatus(ObjectNode object, ValidationErrors problems) {}
 
     /** Validates the changes of a write to the status subresource. */
-    default void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {}
+    default void checkStatusChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {}
 
     /** Validates the changes of a subresource that writes part of the spec. */
-    default void checkPart(String subresource, ObjectNode object, ObjectNode before, Problems problems) {}
+    default void checkPart(String subresource, ObjectNode object, ObjectNode before, ValidationErrors problems) {}
 
     /**
      * Adds the warnings for a valid create or update of the object itself.
@@ -45,5 +45,5 @@ public interface KindRules {
      *
      * @param before null for a new object
      */
-    default void checkExpressions(ObjectNode object, @Nullable ObjectNode before, Problems problems) {}
+    default void checkExpressions(ObjectNode object, @Nullable ObjectNode before, ValidationErrors problems) {}
 }

@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates object metadata: names, labels, annotations, owner references and finalizers. */
 public final class MetadataRules {
     private static final int MAX_ANNOTATION_BYTES = 256 << 10;
-    private static final Place METADATA = Place.of("metadata");
+    private static final ValidationPath METADATA = ValidationPath.of("metadata");
     private static final List<String> IMMUTABLE_FIELDS =
             List.of("name", "namespace", "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds");
     private static final List<String> STANDARD_FINALIZERS = List.of("kubernetes", "orphan", "foregroundDeletion");
@@ -26,7 +26,7 @@ public final class MetadataRules {
 
     /** @param names returns the errors of a name of this kind */
     public static void check(
-            ResourceType type, ObjectNode object, Function<String, List<String>> names, Problems problems) {
+            ResourceType type, ObjectNode object, Function<String, List<String>> names, ValidationErrors problems) {
         JsonNode metadata = Tree.at(object, "metadata");
         if (isStored(type)) {
             name(names, metadata, problems);
@@ -39,8 +39,8 @@ public final class MetadataRules {
         finalizers(Tree.texts(metadata, "finalizers"), problems);
     }
 
-    private static void finalizers(List<String> finalizers, Problems problems) {
-        Place at = METADATA.field("finalizers");
+    private static void finalizers(List<String> finalizers, ValidationErrors problems) {
+        ValidationPath at = METADATA.field("finalizers");
         finalizers.forEach(finalizer -> problems.invalid(at, finalizer, Names.qualified(finalizer)));
         if (finalizers.contains("orphan") && finalizers.contains("foregroundDeletion")) {
             problems.invalid(at, "finalizer orphan and foregroundDeletion cannot be both set");
@@ -59,7 +59,7 @@ public final class MetadataRules {
         return !type.storagePrefix().isEmpty();
     }
 
-    private static void name(Function<String, List<String>> names, JsonNode metadata, Problems problems) {
+    private static void name(Function<String, List<String>> names, JsonNode metadata, ValidationErrors problems) {
         String generateName = Tree.text(metadata, "generateName");
         if (!generateName.isEmpty()) {
             String sample = generateName.length() > 1 && generateName.endsWith("-")
@@ -75,9 +75,9 @@ public final class MetadataRules {
         }
     }
 
-    private static void namespace(ResourceType type, JsonNode metadata, Problems problems) {
+    private static void namespace(ResourceType type, JsonNode metadata, ValidationErrors problems) {
         String namespace = Tree.text(metadata, "namespace");
-        Place at = METADATA.field("namespace");
+        ValidationPath at = METADATA.field("namespace");
         if (!type.isNamespaced()) {
             if (!namespace.isEmpty()) {
                 problems.forbidden(at, "not allowed on this type");
@@ -89,7 +89,7 @@ public final class MetadataRules {
         }
     }
 
-    public static void labels(Place at, SortedMap<String, String> labels, Problems problems) {
+    public static void labels(ValidationPath at, SortedMap<String, String> labels, ValidationErrors problems) {
         labels.forEach((key, value) -> {
             problems.invalid(at, key, Names.qualified(key));
             problems.invalid(at, value, Names.labelValue(value));
@@ -102,7 +102,8 @@ public final class MetadataRules {
         }
     }
 
-    public static void annotations(Place at, SortedMap<String, String> annotations, Problems problems) {
+    public static void annotations(
+            ValidationPath at, SortedMap<String, String> annotations, ValidationErrors problems) {
         long bytes = 0;
         for (Map.Entry<String, String> each : annotations.entrySet()) {
             problems.invalid(at, each.getKey(), Names.qualified(each.getKey().toLowerCase(Locale.ROOT)));
@@ -114,8 +115,8 @@ public final class MetadataRules {
         }
     }
 
-    private static void owners(JsonNode metadata, Problems problems) {
-        Place at = METADATA.field("ownerReferences");
+    private static void owners(JsonNode metadata, ValidationErrors problems) {
+        ValidationPath at = METADATA.field("ownerReferences");
         List<ObjectNode> owners = Tree.objects(metadata, "ownerReferences");
         for (ObjectNode owner : owners) {
             String apiVersion = Tree.text(owner, "apiVersion");
@@ -146,7 +147,7 @@ public final class MetadataRules {
         }
     }
 
-    public static void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public static void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         for (String field : IMMUTABLE_FIELDS) {
             problems.unchanged(
                     METADATA.field(field), Tree.at(object, "metadata", field), Tree.at(before, "metadata", field));

@@ -28,18 +28,18 @@ public final class SchemaRules {
         this.catalogue = catalogue;
     }
 
-    public void check(String schemaName, ObjectNode object, Problems problems) {
+    public void check(String schemaName, ObjectNode object, ValidationErrors problems) {
         Optional<ObjectSchema> schema = catalogue.schema(schemaName).filter(each -> each.keeps() == Keeps.VALUES);
         if (schema.isPresent()) {
             for (Field field : schema.get().fields()) {
                 if (!LEFT_OUT.contains(field.name())) {
-                    field(field, object, Place.ROOT, problems);
+                    field(field, object, ValidationPath.ROOT, problems);
                 }
             }
         }
     }
 
-    private void object(String schemaName, JsonNode object, Place at, Problems problems) {
+    private void object(String schemaName, JsonNode object, ValidationPath at, ValidationErrors problems) {
         Optional<ObjectSchema> schema = catalogue.schema(schemaName);
         if (schema.isPresent()) {
             for (Field field : schema.get().fields()) {
@@ -48,9 +48,9 @@ public final class SchemaRules {
         }
     }
 
-    private void field(Field field, JsonNode object, Place at, Problems problems) {
+    private void field(Field field, JsonNode object, ValidationPath at, ValidationErrors problems) {
         JsonNode value = object.path(field.name());
-        Place here = at.field(field.name());
+        ValidationPath here = at.field(field.name());
         if (!value.isMissingNode()) {
             value(field.type(), value, here, problems);
         }
@@ -69,7 +69,7 @@ public final class SchemaRules {
         };
     }
 
-    private void value(FieldType type, JsonNode value, Place at, Problems problems) {
+    private void value(FieldType type, JsonNode value, ValidationPath at, ValidationErrors problems) {
         switch (type) {
             case Scalar scalar -> enumeration(scalar.allowed(), value, at, problems);
             case Reference reference -> object(reference.schema(), value, at, problems);
@@ -87,7 +87,8 @@ public final class SchemaRules {
         }
     }
 
-    private static void enumeration(List<String> allowed, JsonNode value, Place at, Problems problems) {
+    private static void enumeration(
+            List<String> allowed, JsonNode value, ValidationPath at, ValidationErrors problems) {
         String text = value.stringValue("");
         if (!allowed.isEmpty() && !text.isEmpty() && !allowed.contains(text)) {
             problems.unsupported(at, text, List.copyOf(new TreeSet<>(allowed)));

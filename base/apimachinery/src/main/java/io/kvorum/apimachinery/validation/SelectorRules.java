@@ -11,7 +11,7 @@ public final class SelectorRules {
     private SelectorRules() {}
 
     /** @param selector may be missing */
-    public static void labels(JsonNode selector, Place at, Problems problems) {
+    public static void labels(JsonNode selector, ValidationPath at, ValidationErrors problems) {
         MetadataRules.labels(at.field("matchLabels"), Tree.textMap(selector, "matchLabels"), problems);
         List<ObjectNode> expressions = Tree.objects(selector, "matchExpressions");
         for (int i = 0; i < expressions.size(); i++) {
@@ -19,7 +19,7 @@ public final class SelectorRules {
         }
     }
 
-    private static void expression(ObjectNode expression, Place at, Problems problems) {
+    private static void expression(ObjectNode expression, ValidationPath at, ValidationErrors problems) {
         List<String> values = Tree.texts(expression, "values");
         String operator = Tree.text(expression, "operator");
         values(operator, values, at, problems);
@@ -33,7 +33,7 @@ public final class SelectorRules {
         }
     }
 
-    private static void values(String operator, List<String> values, Place at, Problems problems) {
+    private static void values(String operator, List<String> values, ValidationPath at, ValidationErrors problems) {
         switch (operator) {
             case "In", "NotIn" -> {
                 if (values.isEmpty()) {
@@ -66,7 +66,7 @@ public final class SelectorRules {
     }
 
     /** Validates a preferred {@code NodeSelectorTerm}, whose values need not be label values. */
-    public static void preferredNodes(JsonNode term, Place at, Problems problems) {
+    public static void preferredNodes(JsonNode term, ValidationPath at, ValidationErrors problems) {
         nodes(Field.of(term, at, problems), false);
     }
 

@@ -7,7 +7,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import org.junit.jupiter.api.Test;
 
 final class NegotiationTest {
-    private static final Accepted JSON = new Accepted(Encoding.JSON, Representation.OBJECT, "", false);
+    private static final NegotiatedFormat JSON = new NegotiatedFormat(Encoding.JSON, Representation.OBJECT, "", false);
 
     @Test
     void defaultResponseIsJson() {
@@ -23,13 +23,13 @@ final class NegotiationTest {
                         + "application/json";
 
         assertThat(Negotiation.answer(accept, true))
-                .isEqualTo(new Accepted(Encoding.JSON, Representation.TABLE, "v1", false));
+                .isEqualTo(new NegotiatedFormat(Encoding.JSON, Representation.TABLE, "v1", false));
         assertThat(Negotiation.answer(accept, false)).isEqualTo(JSON);
     }
 
     @Test
     void protobufIsChosenIfTheKindSupportsIt() {
-        Accepted protobuf = new Accepted(Encoding.PROTOBUF, Representation.OBJECT, "", false);
+        NegotiatedFormat protobuf = new NegotiatedFormat(Encoding.PROTOBUF, Representation.OBJECT, "", false);
         assertThat(Negotiation.answer("application/vnd.kubernetes.protobuf,application/json", true, true))
                 .isEqualTo(protobuf);
         assertThat(Negotiation.answer("application/vnd.kubernetes.protobuf;stream=watch", true, true))
@@ -49,7 +49,7 @@ final class NegotiationTest {
                         "application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,"
                                 + "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json",
                         true))
-                .isEqualTo(new Accepted(Encoding.JSON, Representation.METADATA_LIST, "v1", false));
+                .isEqualTo(new NegotiatedFormat(Encoding.JSON, Representation.METADATA_LIST, "v1", false));
     }
 
     @Test

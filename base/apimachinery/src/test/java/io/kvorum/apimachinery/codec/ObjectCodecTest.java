@@ -12,7 +12,7 @@ final class ObjectCodecTest {
     private final ObjectCodec codec = new ObjectCodec(Samples.catalogue(), new Limits(10_000, 50, 5_000));
 
     private Decoded pod(String json, FieldValidation validation) {
-        return codec.decode(bytes(json.replace('\'', '"')), Encoding.JSON, Target.of(Samples.PODS), validation);
+        return codec.decode(bytes(json.replace('\'', '"')), Encoding.JSON, DecodeTarget.of(Samples.PODS), validation);
     }
 
     private static byte[] bytes(String text) {
@@ -132,7 +132,7 @@ final class ObjectCodecTest {
                           - name: a
                             name: b
                             ports: [{containerPort: 80}]
-                        """), Encoding.YAML, Target.of(Samples.PODS), FieldValidation.WARN);
+                        """), Encoding.YAML, DecodeTarget.of(Samples.PODS), FieldValidation.WARN);
 
         assertThat(decoded.object().at("/spec"))
                 .isEqualTo(Samples.json(
@@ -148,7 +148,7 @@ final class ObjectCodecTest {
             yaml.append("a%d: &a%d [%s]\n".formatted(i, i, ("*a" + (i - 1) + ", ").repeat(9) + "*a" + (i - 1)));
         }
         assertThatThrownBy(() -> codec.decode(
-                        bytes(yaml.toString()), Encoding.YAML, Target.of(Samples.PODS), FieldValidation.WARN))
+                        bytes(yaml.toString()), Encoding.YAML, DecodeTarget.of(Samples.PODS), FieldValidation.WARN))
                 .isInstanceOf(ApiException.class);
     }
 

@@ -51,7 +51,7 @@ final class CustomSchemaTest {
 
     @Test
     void anObjectWithinACustomResourceIsDescribedWhereItIsUsed() {
-        JsonNode schemas = written(Dialect.V3);
+        JsonNode schemas = written(OpenApiVersion.V3);
 
         assertThat(schemas.propertyNames()).containsExactly(TILL);
         JsonNode spec = schemas.get(TILL).at("/properties/spec");
@@ -61,21 +61,24 @@ final class CustomSchemaTest {
         assertThat(spec.get("description").asString()).isEqualTo("What is wanted.");
         assertThat(spec.at("/required/0").asString()).isEqualTo("drawers");
         assertThat(spec.at("/properties/drawers/items/description").asString()).isEqualTo("A drawer.");
-        assertThat(written(Dialect.V2)).isEqualTo(schemas);
+        assertThat(written(OpenApiVersion.V2)).isEqualTo(schemas);
     }
 
     @Test
     void preserveUnknownFieldsIsPublishedWithTheKnownFields() {
-        JsonNode drawer = written(Dialect.V2).get(TILL).at("/properties/spec/properties/drawers/items");
+        JsonNode drawer = written(OpenApiVersion.V2).get(TILL).at("/properties/spec/properties/drawers/items");
 
         assertThat(drawer.at("/properties/name/type").asString()).isEqualTo("string");
         assertThat(drawer.get("x-kubernetes-preserve-unknown-fields").asBoolean())
                 .isTrue();
-        assertThat(written(Dialect.V2).get(TILL).at("/properties/spec").has("x-kubernetes-preserve-unknown-fields"))
+        assertThat(written(OpenApiVersion.V2)
+                        .get(TILL)
+                        .at("/properties/spec")
+                        .has("x-kubernetes-preserve-unknown-fields"))
                 .isFalse();
     }
 
-    private static JsonNode written(Dialect dialect) {
+    private static JsonNode written(OpenApiVersion dialect) {
         var bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = JsonMapper.shared().createGenerator(bytes)) {
             out.writeStartObject();

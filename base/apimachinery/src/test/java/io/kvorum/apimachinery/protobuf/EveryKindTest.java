@@ -8,11 +8,11 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.kubernetes.client.proto.Meta;
 import io.kubernetes.client.proto.Runtime.Unknown;
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Encoding;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -122,11 +122,12 @@ class EveryKindTest {
             ObjectNode fromProtobuf = codec.decode(
                             CODEC.encode(object, schema),
                             Encoding.PROTOBUF,
-                            Target.of(kind, schema),
+                            DecodeTarget.of(kind, schema),
                             FieldValidation.STRICT)
                     .object();
 
-            ObjectNode fromJson = codec.conform(object.deepCopy(), Target.of(kind, schema), FieldValidation.STRICT)
+            ObjectNode fromJson = codec.conform(
+                            object.deepCopy(), DecodeTarget.of(kind, schema), FieldValidation.STRICT)
                     .object();
             assertThat(fromProtobuf).as("seed %d", seed).isEqualTo(fromJson);
         }

@@ -15,11 +15,11 @@ import io.kubernetes.client.proto.Runtime.TypeMeta;
 import io.kubernetes.client.proto.Runtime.Unknown;
 import io.kubernetes.client.proto.V1;
 import io.kubernetes.client.proto.V1Apps;
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.Encoding;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
@@ -233,7 +233,7 @@ class ProtobufCodecTest {
     @Test
     void aBodyOfAnotherKindOrNoProtobufIsABadRequest() {
         ObjectCodec codec = new ObjectCodec(BuiltInCatalogue.load(), Limits.UPSTREAM);
-        Target pod = Target.of(new GroupVersion("", "v1").kind("Pod"), POD);
+        DecodeTarget pod = DecodeTarget.of(new GroupVersion("", "v1").kind("Pod"), POD);
         byte[] service = CODEC.encode(json("{'kind':'Service','apiVersion':'v1','metadata':{'name':'x'}}"));
 
         assertThatThrownBy(() -> codec.decode(service, Encoding.PROTOBUF, pod, FieldValidation.WARN))
@@ -249,7 +249,8 @@ class ProtobufCodecTest {
     @Test
     void bodyOfAKindWithoutProtobufIsAnUnsupportedMediaType() {
         ObjectCodec codec = new ObjectCodec(BuiltInCatalogue.load(), Limits.UPSTREAM);
-        Target custom = Target.of(new GroupVersion("example.com", "v1").kind("Thing"), "com.example.v1.Thing");
+        DecodeTarget custom =
+                DecodeTarget.of(new GroupVersion("example.com", "v1").kind("Thing"), "com.example.v1.Thing");
 
         assertThatThrownBy(() -> codec.decode(new byte[4], Encoding.PROTOBUF, custom, FieldValidation.WARN))
                 .isInstanceOfSatisfying(

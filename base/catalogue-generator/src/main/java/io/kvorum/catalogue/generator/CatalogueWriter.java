@@ -28,7 +28,7 @@ final class CatalogueWriter {
 
     byte[] write() throws IOException {
         List<byte[]> plain = new ArrayList<>();
-        Dictionary dictionary = new Dictionary();
+        CompressionDictionary dictionary = new CompressionDictionary();
         for (TypeFacts type : types) {
             plain.add(new SchemaWriter(type, models, dictionary).write());
         }
@@ -78,8 +78,8 @@ final class CatalogueWriter {
         out.writeUTF(resource.kind());
         out.writeBoolean(resource.isNamespaced());
         writeList(out, resource.verbs());
-        writeList(out, Pairs.list(extras, "short"));
-        writeList(out, Pairs.list(extras, "categories"));
+        writeList(out, LineAttributes.list(extras, "short"));
+        writeList(out, LineAttributes.list(extras, "categories"));
         out.writeShort(resource.subresources().size());
         for (ResourceFacts.Subresource each : resource.subresources()) {
             out.writeUTF(each.name());

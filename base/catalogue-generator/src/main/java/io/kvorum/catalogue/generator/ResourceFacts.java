@@ -44,7 +44,7 @@ record ResourceFacts(
                 words[3].equals("namespaced"),
                 words[4].equals("crud") ? CRUD : List.of(words[4].split(",")),
                 words[5],
-                Pairs.parse(words, 6),
+                LineAttributes.parse(words, 6),
                 new ArrayList<>());
     }
 

@@ -30,11 +30,11 @@ final class SchemaWriter {
 
     private final TypeFacts type;
     private final ModelTypes models;
-    private final Dictionary dictionary;
+    private final CompressionDictionary dictionary;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream out = new DataOutputStream(bytes);
 
-    SchemaWriter(TypeFacts type, ModelTypes models, Dictionary dictionary) {
+    SchemaWriter(TypeFacts type, ModelTypes models, CompressionDictionary dictionary) {
         this.type = type;
         this.models = models;
         this.dictionary = dictionary;
@@ -82,7 +82,7 @@ final class SchemaWriter {
         out.writeBoolean((field.isRequired() || facts.containsKey("required")) && !facts.containsKey("optional"));
         writeType(facts.getOrDefault("form", facts.getOrDefault("type", field.type())), facts);
         out.writeUTF(facts.getOrDefault("map", ""));
-        CatalogueWriter.writeList(out, Pairs.list(facts, "strategy"));
+        CatalogueWriter.writeList(out, LineAttributes.list(facts, "strategy"));
         out.writeUTF(facts.getOrDefault("default", ""));
         out.writeUTF(field.description());
     }
@@ -91,12 +91,12 @@ final class SchemaWriter {
         int form = FORMS.indexOf(text);
         if (form >= 0) {
             out.writeByte(form);
-            CatalogueWriter.writeList(out, Pairs.list(facts, "enum"));
+            CatalogueWriter.writeList(out, LineAttributes.list(facts, "enum"));
         } else if (text.startsWith("[]")) {
             out.writeByte(LIST);
             writeType(text.substring(2), facts.containsKey("enum") ? Map.of("enum", facts.get("enum")) : Map.of());
             out.writeUTF(facts.getOrDefault("list", ""));
-            CatalogueWriter.writeList(out, Pairs.list(facts, "keys"));
+            CatalogueWriter.writeList(out, LineAttributes.list(facts, "keys"));
             out.writeUTF(facts.getOrDefault("on", ""));
         } else if (text.startsWith("{}")) {
             out.writeByte(MAP);

@@ -17,9 +17,9 @@ record TypeFacts(String name, String modelClass, Map<String, String> extras, Map
         for (String line : lines) {
             String[] words = line.strip().split(" ");
             if (line.startsWith("  ")) {
-                types.getLast().fields().put(words[0], Pairs.parse(words, 1));
+                types.getLast().fields().put(words[0], LineAttributes.parse(words, 1));
             } else {
-                types.add(new TypeFacts(words[0], words[1], Pairs.parse(words, 2), new LinkedHashMap<>()));
+                types.add(new TypeFacts(words[0], words[1], LineAttributes.parse(words, 2), new LinkedHashMap<>()));
             }
         }
         return types;

@@ -1,8 +1,8 @@
 package io.kvorum.pki.token;
 
-import io.kvorum.pki.token.TokenVerdict.Foreign;
-import io.kvorum.pki.token.TokenVerdict.Invalid;
-import io.kvorum.pki.token.TokenVerdict.Valid;
+import io.kvorum.pki.token.TokenVerification.Foreign;
+import io.kvorum.pki.token.TokenVerification.Invalid;
+import io.kvorum.pki.token.TokenVerification.Valid;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -69,11 +69,11 @@ public final class ServiceAccountTokens {
     }
 
     /** @param audiences acceptable ones, of which the token must name at least one */
-    public TokenVerdict verify(String token, List<String> audiences) {
+    public TokenVerification verify(String token, List<String> audiences) {
         return SignedToken.parse(token).map(signed -> verify(signed, audiences)).orElseGet(Foreign::new);
     }
 
-    private TokenVerdict verify(SignedToken token, List<String> audiences) {
+    private TokenVerification verify(SignedToken token, List<String> audiences) {
         JsonNode payload = token.claims();
         boolean isLegacy = ClaimsJson.isLegacy(payload);
         if (!isLegacy && !payload.path("iss").asString("").equals(issuer)) {
@@ -89,7 +89,7 @@ public final class ServiceAccountTokens {
         return isLegacy ? new Valid(claims.get()) : inTime(payload, claims.get(), audiences);
     }
 
-    private TokenVerdict inTime(JsonNode payload, TokenClaims claims, List<String> audiences) {
+    private TokenVerification inTime(JsonNode payload, TokenClaims claims, List<String> audiences) {
         Instant now = clock.instant();
         if (claims.expiresAt().isEmpty() || now.isAfter(claims.expiresAt().get().plus(LEEWAY))) {
             return new Invalid("service account token has expired");

@@ -3,9 +3,9 @@ package io.kvorum.pki.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.pki.token.TokenClaims.ObjectIdentity;
-import io.kvorum.pki.token.TokenVerdict.Foreign;
-import io.kvorum.pki.token.TokenVerdict.Invalid;
-import io.kvorum.pki.token.TokenVerdict.Valid;
+import io.kvorum.pki.token.TokenVerification.Foreign;
+import io.kvorum.pki.token.TokenVerification.Invalid;
+import io.kvorum.pki.token.TokenVerification.Valid;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;

@@ -12,11 +12,11 @@ public final class NodeCertificateRenewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificateRenewal.class);
     private static final Duration LOOK = Duration.ofHours(1);
 
-    private final Enrolment enrolment;
+    private final NodeBootstrap enrolment;
     private final NodeCredentials credentials;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    public NodeCertificateRenewal(Enrolment enrolment, NodeCredentials credentials) {
+    public NodeCertificateRenewal(NodeBootstrap enrolment, NodeCredentials credentials) {
         this.enrolment = enrolment;
         this.credentials = credentials;
     }

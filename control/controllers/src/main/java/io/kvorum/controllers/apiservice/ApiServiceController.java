@@ -15,7 +15,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class ApiServiceController extends KeyedController {
     }
 
     private static ObjectKey service(EndpointSlice slice) {
-        String name = Values.or(slice.getMetadata().getLabels()).getOrDefault(SERVICE, "");
+        String name = OptionalFields.or(slice.getMetadata().getLabels()).getOrDefault(SERVICE, "");
         return new ObjectKey(slice.getMetadata().getNamespace(), name);
     }
 
@@ -125,7 +125,9 @@ public final class ApiServiceController extends KeyedController {
                                 .withReason(now.reason())
                                 .withMessage(now.message())
                                 .withLastTransitionTime(
-                                        isSameStatus ? said.get().getLastTransitionTime() : Values.now(context.clock()))
+                                        isSameStatus
+                                                ? said.get().getLastTransitionTime()
+                                                : OptionalFields.now(context.clock()))
                                 .build())
                         .endStatus()
                         .build());

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServiceReference;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +32,9 @@ record Availability(boolean isAvailable, String reason, String message) {
         if (service == null) {
             return no("ServiceNotFound", name + " is not present");
         }
-        int number = Values.or(wanted.getPort(), HTTPS);
+        int number = OptionalFields.or(wanted.getPort(), HTTPS);
         Optional<ServicePort> port = service.getSpec().getPorts().stream()
-                .filter(each -> Values.or(each.getPort(), 0) == number)
+                .filter(each -> OptionalFields.or(each.getPort(), 0) == number)
                 .findFirst();
         if (port.isEmpty()) {
             return no("ServicePortError", name + " is not listening on port " + number);
@@ -42,7 +42,7 @@ record Availability(boolean isAvailable, String reason, String message) {
         if (slices.isEmpty()) {
             return no("EndpointsNotFound", "cannot find endpointslices for " + name);
         }
-        String portName = Values.or(port.get().getName(), "");
+        String portName = OptionalFields.or(port.get().getName(), "");
         if (slices.stream().noneMatch(slice -> hasReady(slice, portName))) {
             return no(
                     "MissingEndpoints",
@@ -57,7 +57,7 @@ record Availability(boolean isAvailable, String reason, String message) {
 
     private static boolean hasReady(EndpointSlice slice, String portName) {
         return slice.getPorts().stream()
-                        .anyMatch(port -> Values.or(port.getName(), "").equals(portName))
+                        .anyMatch(port -> OptionalFields.or(port.getName(), "").equals(portName))
                 && slice.getEndpoints().stream()
                         .anyMatch(endpoint -> endpoint.getConditions() == null
                                 || !Boolean.FALSE.equals(

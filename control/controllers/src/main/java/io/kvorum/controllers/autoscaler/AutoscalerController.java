@@ -18,9 +18,9 @@ import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.ScaleTarget;
 import io.kvorum.controllers.ScaleTarget.Scaled;
-import io.kvorum.controllers.Values;
 import io.kvorum.controllers.autoscaler.Metrics.Proposal;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,7 +96,7 @@ public final class AutoscalerController extends KeyedController {
 
     private void scale(ObjectKey key, HorizontalPodAutoscaler autoscaler, Scaled scaled, ScalingReport report) {
         HorizontalPodAutoscalerSpec spec = autoscaler.getSpec();
-        int least = Values.or(spec.getMinReplicas(), 1);
+        int least = OptionalFields.or(spec.getMinReplicas(), 1);
         int most = spec.getMaxReplicas();
         int current = scaled.wanted();
         int wanted = current;
@@ -238,7 +238,7 @@ public final class AutoscalerController extends KeyedController {
         } else {
             report.condition("AbleToScale", true, "ReadyForNewScale", "recommended size matches current size");
         }
-        int least = Values.or(spec.getMinReplicas(), 1);
+        int least = OptionalFields.or(spec.getMinReplicas(), 1);
         int wanted = Math.min(Math.max(step.allowed(), least), spec.getMaxReplicas());
         ScalingLimit limit = ScalingLimit.of(step.stabilized(), wanted, least, spec.getMaxReplicas());
         report.condition("ScalingLimited", limit != ScalingLimit.NONE, limit.reason, limit.message);

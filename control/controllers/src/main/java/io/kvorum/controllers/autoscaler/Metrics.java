@@ -16,10 +16,10 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.ObjectMetricSource;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.PodsMetricSource;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.ResourceMetricStatus;
 import io.kvorum.client.PodState;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.ScaleTarget;
 import io.kvorum.controllers.ScaleTarget.Scaled;
 import io.kvorum.controllers.SelectorText;
-import io.kvorum.controllers.Values;
 import io.kvorum.controllers.autoscaler.MetricsApi.Sample;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,7 +143,7 @@ final class Metrics {
     private static Proposal ofSamples(
             Map<String, Sample> samples, String resource, String container, MetricTarget target, Workload workload) {
         boolean isUtilization = target.getAverageUtilization() != null;
-        List<PodUse> uses = new ArrayList<>();
+        List<PodUsage> uses = new ArrayList<>();
         double used = 0;
         double requested = 0;
         int known = 0;
@@ -153,7 +153,7 @@ final class Metrics {
             double request = isUtilization ? request(pod, resource, container) : 0;
             double wanted =
                     isUtilization ? request * target.getAverageUtilization() / 100 : amount(target.getAverageValue());
-            PodUse use = use(pod, sample, wanted, !resource.equals("cpu") || isSettled(pod, sample, workload.now));
+            PodUsage use = use(pod, sample, wanted, !resource.equals("cpu") || isSettled(pod, sample, workload.now));
             uses.add(use);
             if (use.isSettled() && use.used().isPresent()) {
                 used += use.used().getAsDouble();
@@ -161,11 +161,14 @@ final class Metrics {
                 known++;
             }
         }
-        int replicas = PodUse.replicas(
-                uses, workload.scaled.wanted(), workload.tolerance, Values.or(target.getAverageUtilization(), 0));
+        int replicas = PodUsage.replicas(
+                uses,
+                workload.scaled.wanted(),
+                workload.tolerance,
+                OptionalFields.or(target.getAverageUtilization(), 0));
         MetricValueStatus current = new MetricValueStatusBuilder()
                 .withAverageValue(resource.equals("memory") ? bytes(used / known) : quantity(used / known))
-                .withAverageUtilization(isUtilization ? (int) PodUse.floor(used * 100 / requested) : null)
+                .withAverageUtilization(isUtilization ? (int) PodUsage.floor(used * 100 / requested) : null)
                 .build();
         MetricStatusBuilder status = new MetricStatusBuilder();
         if (container.isEmpty()) {
@@ -180,10 +183,10 @@ final class Metrics {
     }
 
     /** A pending pod has no usable sample. */
-    private static PodUse use(Pod pod, Optional<Sample> sample, double wanted, boolean isSettled) {
+    private static PodUsage use(Pod pod, Optional<Sample> sample, double wanted, boolean isSettled) {
         return PodState.phase(pod).equals("Pending")
-                ? new PodUse(OptionalDouble.of(0), wanted, false)
-                : new PodUse(
+                ? new PodUsage(OptionalDouble.of(0), wanted, false)
+                : new PodUsage(
                         sample.map(each -> OptionalDouble.of(each.value())).orElse(OptionalDouble.empty()),
                         wanted,
                         isSettled || sample.isEmpty());
@@ -196,8 +199,8 @@ final class Metrics {
             return false;
         }
         boolean isReady = "True".equals(ready.get().getStatus());
-        Instant since = Values.time(ready.get().getLastTransitionTime());
-        Instant start = Values.time(started);
+        Instant since = OptionalFields.time(ready.get().getLastTransitionTime());
+        Instant start = OptionalFields.time(started);
         return start.plus(START).isAfter(now)
                 ? isReady && !sample.get().since().isBefore(since)
                 : isReady || start.plus(FIRST_READINESS).isBefore(since);
@@ -205,7 +208,8 @@ final class Metrics {
 
     private static double request(Pod pod, String resource, String only) {
         var own = pod.getSpec().getResources();
-        Quantity podRequest = own == null ? null : Values.or(own.getRequests()).get(resource);
+        Quantity podRequest =
+                own == null ? null : OptionalFields.or(own.getRequests()).get(resource);
         if (podRequest != null && only.isEmpty()) {
             return amount(podRequest);
         }
@@ -219,7 +223,7 @@ final class Metrics {
         for (Container container : running) {
             Quantity request = container.getResources() == null
                     ? null
-                    : Values.or(container.getResources().getRequests()).get(resource);
+                    : OptionalFields.or(container.getResources().getRequests()).get(resource);
             if (request == null) {
                 throw new MetricUnavailable("missing request for %s in container %s of Pod %s"
                         .formatted(
@@ -233,11 +237,11 @@ final class Metrics {
     private Proposal ofPods(PodsMetricSource source, Workload workload) {
         Map<String, Sample> samples = api.ofPods(workload.namespace, workload.scaled.selector(), source.getMetric());
         double wanted = amount(source.getTarget().getAverageValue());
-        List<PodUse> uses = workload.pods.stream()
+        List<PodUsage> uses = workload.pods.stream()
                 .map(pod -> use(
                         pod, Optional.ofNullable(samples.get(pod.getMetadata().getName())), wanted, true))
                 .toList();
-        int replicas = PodUse.replicas(uses, workload.scaled.wanted(), workload.tolerance, 0);
+        int replicas = PodUsage.replicas(uses, workload.scaled.wanted(), workload.tolerance, 0);
         double average =
                 samples.values().stream().mapToDouble(Sample::value).average().orElse(0);
         MetricStatus status = new MetricStatusBuilder()
@@ -259,11 +263,11 @@ final class Metrics {
         if (target.getAverageValue() != null) {
             double each = amount(target.getAverageValue());
             boolean isNear = scaled.present() > 0 && workload.tolerance.covers(value / (each * scaled.present()));
-            return isNear ? scaled.wanted() : PodUse.ceil(value / each);
+            return isNear ? scaled.wanted() : PodUsage.ceil(value / each);
         }
         double ratio = value / amount(target.getValue());
         long ready = workload.pods.stream().filter(PodState::isReady).count();
-        return workload.tolerance.covers(ratio) ? scaled.wanted() : PodUse.ceil(ratio * ready);
+        return workload.tolerance.covers(ratio) ? scaled.wanted() : PodUsage.ceil(ratio * ready);
     }
 
     private static MetricValueStatus total(MetricTarget target, double value, Scaled scaled) {
@@ -282,12 +286,12 @@ final class Metrics {
     /** With a binary suffix, such as Mi. */
     private static Quantity bytes(double value) {
         return new Quantity(
-                io.kvorum.model.Quantity.ofBytes(PodUse.floor(value)).toString());
+                io.kvorum.model.Quantity.ofBytes(PodUsage.floor(value)).toString());
     }
 
     /** Rounded down to thousandths. */
     private static Quantity quantity(double value) {
-        return thousandths(PodUse.floor(value * 1000));
+        return thousandths(PodUsage.floor(value * 1000));
     }
 
     private static Quantity thousandths(long thousandths) {

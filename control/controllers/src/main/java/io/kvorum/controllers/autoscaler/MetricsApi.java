@@ -9,8 +9,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Json;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.SelectorText;
-import io.kvorum.controllers.Values;
 import io.kvorum.model.GoDuration;
 import java.math.RoundingMode;
 import java.net.URLEncoder;
@@ -58,7 +58,8 @@ record MetricsApi(KubernetesClient client) {
                         name(pod),
                         new Sample(
                                 sum,
-                                Values.time(pod.path("timestamp").asString("")).minus(window)));
+                                OptionalFields.time(pod.path("timestamp").asString(""))
+                                        .minus(window)));
             }
         }
         return samples;
@@ -79,7 +80,7 @@ record MetricsApi(KubernetesClient client) {
                     item.path("describedObject").path("name").asString(""),
                     new Sample(
                             amount(item.path("value").asString("0")),
-                            Values.time(item.path("timestamp").asString(""))));
+                            OptionalFields.time(item.path("timestamp").asString(""))));
         }
         return samples;
     }
@@ -156,7 +157,7 @@ record MetricsApi(KubernetesClient client) {
     /** Formats the selector in query syntax. */
     private static String text(LabelSelector selector) {
         List<String> terms = new ArrayList<>();
-        Values.or(selector.getMatchLabels()).forEach((key, value) -> terms.add(key + "=" + value));
+        OptionalFields.or(selector.getMatchLabels()).forEach((key, value) -> terms.add(key + "=" + value));
         for (LabelSelectorRequirement each : selector.getMatchExpressions()) {
             String values = "(" + String.join(",", each.getValues()) + ")";
             terms.add(
@@ -171,6 +172,6 @@ record MetricsApi(KubernetesClient client) {
     }
 
     private static String encoded(@Nullable String text) {
-        return URLEncoder.encode(Values.or(text, ""), StandardCharsets.UTF_8);
+        return URLEncoder.encode(OptionalFields.or(text, ""), StandardCharsets.UTF_8);
     }
 }

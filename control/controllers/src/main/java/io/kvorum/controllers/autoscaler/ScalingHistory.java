@@ -2,7 +2,7 @@ package io.kvorum.controllers.autoscaler;
 
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HPAScalingPolicy;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HPAScalingRules;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -70,7 +70,7 @@ final class ScalingHistory {
     }
 
     private static int window(@Nullable HPAScalingRules rules, int standard) {
-        return rules == null ? standard : Values.or(rules.getStabilizationWindowSeconds(), standard);
+        return rules == null ? standard : OptionalFields.or(rules.getStabilizationWindowSeconds(), standard);
     }
 
     private static IntStream within(Deque<Entry> entries, int seconds, Instant now) {
@@ -86,7 +86,7 @@ final class ScalingHistory {
             int before = before(policy, current, now);
             return policy.getType().equals("Pods")
                     ? before + policy.getValue()
-                    : PodUse.ceil(before * (1 + policy.getValue() / 100.0));
+                    : PodUsage.ceil(before * (1 + policy.getValue() / 100.0));
         });
         int limit = (picksMin(rules) ? limits.min() : limits.max()).orElse(current);
         return Math.max(current, limit);

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerCon
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatusBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ final class ScalingReport {
         this.status = before == null
                 ? new HorizontalPodAutoscalerStatusBuilder()
                 : new HorizontalPodAutoscalerStatusBuilder(before);
-        this.now = Values.text(now);
+        this.now = OptionalFields.text(now);
     }
 
     void condition(String type, boolean holds, String reason, String message) {
@@ -47,7 +47,7 @@ final class ScalingReport {
     }
 
     void currentReplicas(int current) {
-        status.withCurrentReplicas(Values.omitZero(current));
+        status.withCurrentReplicas(OptionalFields.omitZero(current));
     }
 
     void desiredReplicas(int desired) {
@@ -59,7 +59,7 @@ final class ScalingReport {
     }
 
     void scaled(Instant at) {
-        status.withLastScaleTime(Values.text(at));
+        status.withLastScaleTime(OptionalFields.text(at));
     }
 
     HorizontalPodAutoscalerStatus status(@Nullable Long generation) {

@@ -6,9 +6,9 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
-import io.kvorum.controllers.Expiry;
+import io.kvorum.controllers.ExpiredObjectCleaner;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,12 +21,12 @@ public final class CertificateCleanerController extends KeyedController {
     private static final Duration SETTLED = Duration.ofHours(1);
     private static final Duration UNDECIDED = Duration.ofHours(24);
 
-    private final Expiry<CertificateSigningRequest> expiry;
+    private final ExpiredObjectCleaner<CertificateSigningRequest> expiry;
 
     public CertificateCleanerController(ControllerContext context) {
         super("csrcleaner", 1);
         Informer<CertificateSigningRequest> requests = context.informers().of(CertificateSigningRequest.class);
-        this.expiry = new Expiry<>(
+        this.expiry = new ExpiredObjectCleaner<>(
                 context,
                 requests,
                 CertificateSigningRequest.class,
@@ -43,8 +43,8 @@ public final class CertificateCleanerController extends KeyedController {
     /** Empty for an approved request that still waits for its signer. */
     private static Optional<Instant> end(CertificateSigningRequest request) {
         if (Conditions.isUndecided(request)) {
-            return Optional.of(
-                    Values.time(request.getMetadata().getCreationTimestamp()).plus(UNDECIDED));
+            return Optional.of(OptionalFields.time(request.getMetadata().getCreationTimestamp())
+                    .plus(UNDECIDED));
         }
         boolean isSettled = Conditions.isSigned(request)
                 || Conditions.has(request, Conditions.DENIED)

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestCondition;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestConditionBuilder;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -31,19 +31,19 @@ final class Conditions {
 
     static boolean isSigned(CertificateSigningRequest request) {
         return request.getStatus() != null
-                && !Values.or(request.getStatus().getCertificate(), "").isEmpty();
+                && !OptionalFields.or(request.getStatus().getCertificate(), "").isEmpty();
     }
 
     /** Returns the time of the latest condition. */
     static Optional<Instant> latest(CertificateSigningRequest request) {
         return all(request).stream()
-                .map(condition -> Values.time(condition.getLastUpdateTime()))
+                .map(condition -> OptionalFields.time(condition.getLastUpdateTime()))
                 .max(Instant::compareTo);
     }
 
     static CertificateSigningRequest with(
             CertificateSigningRequest request, String type, String reason, String message, Instant now) {
-        String time = Values.text(now);
+        String time = OptionalFields.text(now);
         return new CertificateSigningRequestBuilder(request)
                 .editOrNewStatus()
                 .addToConditions(new CertificateSigningRequestConditionBuilder()

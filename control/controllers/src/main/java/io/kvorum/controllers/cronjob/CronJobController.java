@@ -16,8 +16,8 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
-import io.kvorum.controllers.Values;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -89,7 +89,7 @@ public final class CronJobController extends KeyedController {
         CronJob cronJob = write(found.get(), observed(found.get(), mine, expired));
         expired.forEach(job -> delete(cronJob, job));
         if (cronJob.getMetadata().getDeletionTimestamp() != null
-                || Values.isTrue(cronJob.getSpec().getSuspend())) {
+                || OptionalFields.isTrue(cronJob.getSpec().getSuspend())) {
             return Result.done();
         }
         Instant now = context.clock().instant();
@@ -130,7 +130,7 @@ public final class CronJobController extends KeyedController {
     }
 
     private static Instant lastTime(CronJob cronJob) {
-        return Values.time(Values.or(
+        return OptionalFields.time(OptionalFields.or(
                 status(cronJob).getLastScheduleTime(), cronJob.getMetadata().getCreationTimestamp()));
     }
 
@@ -154,7 +154,7 @@ public final class CronJobController extends KeyedController {
                             "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");
         }
         List<ObjectReference> active = new ArrayList<>(status(cronJob).getActive());
-        String policy = Values.or(cronJob.getSpec().getConcurrencyPolicy(), "Allow");
+        String policy = OptionalFields.or(cronJob.getSpec().getConcurrencyPolicy(), "Allow");
         if (policy.equals("Forbid") && !active.isEmpty()) {
             context.events()
                     .normal(
@@ -180,7 +180,7 @@ public final class CronJobController extends KeyedController {
                         cronJob,
                         live -> new CronJobBuilder(live)
                                 .editOrNewStatus()
-                                .withLastScheduleTime(Values.text(due.get()))
+                                .withLastScheduleTime(OptionalFields.text(due.get()))
                                 .withActive(active)
                                 .endStatus()
                                 .build())
@@ -238,7 +238,7 @@ public final class CronJobController extends KeyedController {
     private static Job job(CronJob cronJob, Instant due) {
         var template = cronJob.getSpec().getJobTemplate();
         var metadata = template.getMetadata();
-        ZoneId zone = Schedule.zone(Values.or(cronJob.getSpec().getTimeZone(), "UTC"));
+        ZoneId zone = Schedule.zone(OptionalFields.or(cronJob.getSpec().getTimeZone(), "UTC"));
         return new JobBuilder()
                 .withNewMetadata()
                 .withNamespace(cronJob.getMetadata().getNamespace())
@@ -277,9 +277,9 @@ public final class CronJobController extends KeyedController {
 
         Optional<String> succeeded = mine.stream()
                 .filter(job -> isTrue(job, "Complete"))
-                .map(job -> Values.or(job.getStatus().getCompletionTime(), ""))
+                .map(job -> OptionalFields.or(job.getStatus().getCompletionTime(), ""))
                 .max(Comparator.naturalOrder());
-        String last = Values.or(before.getLastSuccessfulTime(), "");
+        String last = OptionalFields.or(before.getLastSuccessfulTime(), "");
         CronJobStatusBuilder status = new CronJobStatusBuilder(before).withActive(active);
         succeeded.filter(time -> time.compareTo(last) > 0).ifPresent(status::withLastSuccessfulTime);
         return status.build();
@@ -313,8 +313,8 @@ public final class CronJobController extends KeyedController {
 
     /** The finished Jobs beyond the history limits. */
     private static List<Job> expired(CronJob cronJob, List<Job> mine) {
-        int successes = Values.or(cronJob.getSpec().getSuccessfulJobsHistoryLimit(), 3);
-        int failures = Values.or(cronJob.getSpec().getFailedJobsHistoryLimit(), 1);
+        int successes = OptionalFields.or(cronJob.getSpec().getSuccessfulJobsHistoryLimit(), 3);
+        int failures = OptionalFields.or(cronJob.getSpec().getFailedJobsHistoryLimit(), 1);
         return Stream.concat(beyond(mine, "Complete", successes), beyond(mine, "Failed", failures))
                 .toList();
     }
@@ -325,7 +325,7 @@ public final class CronJobController extends KeyedController {
                 .filter(job -> isTrue(job, condition))
                 .filter(job -> job.getMetadata().getDeletionTimestamp() == null)
                 .sorted(Comparator.comparing(
-                                (Job job) -> Values.time(job.getStatus().getStartTime()))
+                                (Job job) -> OptionalFields.time(job.getStatus().getStartTime()))
                         .thenComparing(job -> job.getMetadata().getName()))
                 .toList();
         return oldestFirst.stream().limit(Math.max(0, oldestFirst.size() - kept));

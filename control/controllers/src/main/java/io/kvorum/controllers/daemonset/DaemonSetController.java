@@ -17,20 +17,20 @@ import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.controllers.Claims;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Metadata;
 import io.kvorum.controllers.MinReady;
-import io.kvorum.controllers.OwnWrites;
+import io.kvorum.controllers.MutationCache;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodControl;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.SelectorIndex;
 import io.kvorum.controllers.TemplateHistory;
-import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,25 +54,25 @@ public final class DaemonSetController extends KeyedController {
     private static final String BY_SET_AND_NODE = "daemonset-node";
 
     private final ControllerContext context;
-    private final OwnWrites<DaemonSet> latest;
+    private final MutationCache<DaemonSet> latest;
     private final Informer<Pod> pods;
     private final Informer<Node> nodes;
     private final TemplateHistory history;
-    private final Claims claims;
+    private final ControllerRefManager claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
     private final PodControl podControl;
     private final FailedPodBackoff backoff = new FailedPodBackoff(System::nanoTime);
-    private final Map<ObjectKey, Coverage> coverages = new ConcurrentHashMap<>();
+    private final Map<ObjectKey, DaemonPodIndex> coverages = new ConcurrentHashMap<>();
 
     public DaemonSetController(ControllerContext context) {
         super("daemonset", 2);
         this.context = context;
         Informer<DaemonSet> daemonSets = context.informers().of(DaemonSet.class);
-        this.latest = new OwnWrites<>(daemonSets);
+        this.latest = new MutationCache<>(daemonSets);
         this.pods = context.informers().of(Pod.class);
         this.nodes = context.informers().of(Node.class);
         this.history = new TemplateHistory(context.api(), context.informers().of(ControllerRevision.class));
-        this.claims = new Claims(context.api());
+        this.claims = new ControllerRefManager(context.api());
         this.podControl = new PodControl(context, expectations);
         SelectorIndex selectors =
                 followSelectors(daemonSets, set -> set.getSpec().getSelector());
@@ -141,7 +141,7 @@ public final class DaemonSetController extends KeyedController {
         }
         boolean isUpToDate = expectations.areMet(key);
         String hash = TemplateHistory.hash(history.current(set, set.getSpec().getTemplate()));
-        Coverage coverage = coverage(set, hash);
+        DaemonPodIndex coverage = coverage(set, hash);
         MinReady minReady = MinReady.of(set.getSpec().getMinReadySeconds(), context.clock());
         SortedSet<String> unsettled = coverage.takeChanged();
         try {
@@ -158,7 +158,7 @@ public final class DaemonSetController extends KeyedController {
                     set,
                     revision -> hash.equals(TemplateHistory.hash(revision))
                             || coverage.hasPodsOf(TemplateHistory.hash(revision)),
-                    Values.or(set.getSpec().getRevisionHistoryLimit(), 10));
+                    OptionalFields.or(set.getSpec().getRevisionHistoryLimit(), 10));
             return minReady.nextChange(
                     changed.stream().flatMap(node -> node.all().stream()).toList());
         } finally {
@@ -167,13 +167,13 @@ public final class DaemonSetController extends KeyedController {
     }
 
     /** A change to the DaemonSet's spec starts a new coverage, in which every node has changed. */
-    private Coverage coverage(DaemonSet set, String hash) {
+    private DaemonPodIndex coverage(DaemonSet set, String hash) {
         String version = set.getMetadata().getUid() + "/" + set.getMetadata().getGeneration() + "/" + hash;
-        Coverage known = coverages.get(ObjectKey.of(set));
+        DaemonPodIndex known = coverages.get(ObjectKey.of(set));
         if (known != null && known.isOf(version)) {
             return known;
         }
-        Coverage coverage = new Coverage(version);
+        DaemonPodIndex coverage = new DaemonPodIndex(version);
         coverages.put(ObjectKey.of(set), coverage); // before the informers are read, so that no change is missed
         nodes.all().forEach(node -> coverage.markChanged(node.getMetadata().getName()));
         pods.controlledBy(set.getMetadata().getUid()).forEach(pod -> coverage.markChanged(target(pod)));
@@ -231,7 +231,7 @@ public final class DaemonSetController extends KeyedController {
      * @return whether it changed anything, which the coverage does not show yet
      */
     private boolean manage(
-            DaemonSet set, List<NodePods> changed, Set<String> unsettled, Coverage coverage, String hash) {
+            DaemonSet set, List<NodePods> changed, Set<String> unsettled, DaemonPodIndex coverage, String hash) {
         List<Pod> unwanted = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         boolean isSurging = surge(set, coverage) > 0;
@@ -294,14 +294,14 @@ public final class DaemonSetController extends KeyedController {
                 .addToLabels(TemplateHistory.HASH_LABEL, hash)
                 .addToLabels(
                         "pod-template-generation",
-                        Values.or(set.getMetadata().getAnnotations())
+                        OptionalFields.or(set.getMetadata().getAnnotations())
                                 .getOrDefault(
                                         TEMPLATE_GENERATION,
-                                        Long.toString(
-                                                Values.or(set.getMetadata().getGeneration(), 1L))))
+                                        Long.toString(OptionalFields.or(
+                                                set.getMetadata().getGeneration(), 1L))))
                 .endMetadata()
                 .editSpec()
-                .withTolerations(NodeFit.tolerations(template.getSpec()))
+                .withTolerations(NodeEligibility.tolerations(template.getSpec()))
                 .editOrNewAffinity()
                 .editOrNewNodeAffinity()
                 .withRequiredDuringSchedulingIgnoredDuringExecution(pinned(node))
@@ -324,7 +324,7 @@ public final class DaemonSetController extends KeyedController {
                 .build();
     }
 
-    private void update(DaemonSet set, Coverage coverage, String hash) {
+    private void update(DaemonSet set, DaemonPodIndex coverage, String hash) {
         var strategy = set.getSpec().getUpdateStrategy();
         if (coverage.total().outdated() == 0 || (strategy != null && "OnDelete".equals(strategy.getType()))) {
             return;
@@ -342,7 +342,7 @@ public final class DaemonSetController extends KeyedController {
         apply(set, update.outdated(), update.surging(), hash);
     }
 
-    private static int surge(DaemonSet set, Coverage coverage) {
+    private static int surge(DaemonSet set, DaemonPodIndex coverage) {
         var strategy = set.getSpec().getUpdateStrategy();
         return strategy == null || strategy.getRollingUpdate() == null
                 ? 0
@@ -352,16 +352,16 @@ public final class DaemonSetController extends KeyedController {
                         "0");
     }
 
-    private void report(DaemonSet set, Coverage.Counts counts) {
+    private void report(DaemonSet set, DaemonPodIndex.Counts counts) {
         DaemonSetStatus before = set.getStatus() == null ? new DaemonSetStatus() : set.getStatus();
         DaemonSetStatus status = new DaemonSetStatusBuilder(before)
                 .withDesiredNumberScheduled(counts.desired())
                 .withCurrentNumberScheduled(counts.scheduled())
                 .withNumberMisscheduled(counts.misscheduled())
                 .withNumberReady(counts.ready())
-                .withNumberAvailable(Values.omitZero(counts.available()))
-                .withNumberUnavailable(Values.omitZero(counts.desired() - counts.available()))
-                .withUpdatedNumberScheduled(Values.omitZero(counts.updated()))
+                .withNumberAvailable(OptionalFields.omitZero(counts.available()))
+                .withNumberUnavailable(OptionalFields.omitZero(counts.desired() - counts.available()))
+                .withUpdatedNumberScheduled(OptionalFields.omitZero(counts.updated()))
                 .withObservedGeneration(set.getMetadata().getGeneration())
                 .build();
         if (!status.equals(before)) {

@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.kvorum.client.PodState;
 import io.kvorum.controllers.MinReady;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.TemplateHistory;
-import io.kvorum.controllers.Values;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +21,10 @@ record NodePods(String name, Fit fit, List<Pod> all, String hash, MinReady minRe
         NO_NODE;
 
         static Fit of(PodSpec spec, Node node) {
-            if (NodeFit.shouldRun(spec, node)) {
+            if (NodeEligibility.shouldRun(spec, node)) {
                 return SHOULD_RUN;
             }
-            return NodeFit.mayStay(spec, node) ? MAY_STAY : MUST_LEAVE;
+            return NodeEligibility.mayStay(spec, node) ? MAY_STAY : MUST_LEAVE;
         }
     }
 
@@ -33,7 +33,8 @@ record NodePods(String name, Fit fit, List<Pod> all, String hash, MinReady minRe
         return all.stream()
                 .filter(pod -> !(PodState.isDeleting(pod) && PodState.isFinished(pod)))
                 .sorted(Comparator.comparing((Pod pod) -> !PodState.isScheduled(pod))
-                        .thenComparing(pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
+                        .thenComparing(
+                                pod -> OptionalFields.time(pod.getMetadata().getCreationTimestamp())))
                 .toList();
     }
 
@@ -46,7 +47,7 @@ record NodePods(String name, Fit fit, List<Pod> all, String hash, MinReady minRe
     }
 
     private static String hashOf(Pod pod) {
-        return Values.or(pod.getMetadata().getLabels()).getOrDefault(TemplateHistory.HASH_LABEL, "");
+        return OptionalFields.or(pod.getMetadata().getLabels()).getOrDefault(TemplateHistory.HASH_LABEL, "");
     }
 
     RollingUpdate.Place place() {
@@ -61,12 +62,12 @@ record NodePods(String name, Fit fit, List<Pod> all, String hash, MinReady minRe
                 current.filter(minReady::isAvailable).isPresent());
     }
 
-    Coverage.Counts counts() {
+    DaemonPodIndex.Counts counts() {
         Optional<Pod> oldest = present().stream().findFirst();
         if (fit != Fit.SHOULD_RUN) {
-            return new Coverage.Counts(0, 0, fit == Fit.NO_NODE ? 0 : count(oldest), 0, 0, 0, 0);
+            return new DaemonPodIndex.Counts(0, 0, fit == Fit.NO_NODE ? 0 : count(oldest), 0, 0, 0, 0);
         }
-        return new Coverage.Counts(
+        return new DaemonPodIndex.Counts(
                 1,
                 count(oldest),
                 0,

@@ -15,14 +15,14 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.controllers.Claims;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.MutationCache;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Orphans;
-import io.kvorum.controllers.OwnWrites;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodTemplates;
-import io.kvorum.controllers.Values;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,9 +43,9 @@ public final class DeploymentController extends KeyedController {
     private final Informer<Deployment> deployments;
     private final Informer<ReplicaSet> replicaSets;
     private final Informer<Pod> pods;
-    private final Claims claims;
+    private final ControllerRefManager claims;
     private final Orphans<ReplicaSet> orphans;
-    private final OwnWrites<Deployment> latest;
+    private final MutationCache<Deployment> latest;
     private final StatusWriter statuses;
 
     public DeploymentController(ControllerContext context) {
@@ -54,9 +54,9 @@ public final class DeploymentController extends KeyedController {
         this.deployments = context.informers().of(Deployment.class);
         this.replicaSets = context.informers().of(ReplicaSet.class);
         this.pods = context.informers().of(Pod.class);
-        this.claims = new Claims(context.api());
+        this.claims = new ControllerRefManager(context.api());
         this.orphans = new Orphans<>(replicaSets);
-        this.latest = new OwnWrites<>(deployments);
+        this.latest = new MutationCache<>(deployments);
         this.statuses = new StatusWriter(context.api(), latest);
         followOwners(replicaSets, "Deployment");
         followOrphans(
@@ -112,7 +112,7 @@ public final class DeploymentController extends KeyedController {
                             .build());
             return Result.done();
         }
-        if (Values.isTrue(deployment.getSpec().getPaused()) || isRescaled(deployment, sets)) {
+        if (OptionalFields.isTrue(deployment.getSpec().getPaused()) || isRescaled(deployment, sets)) {
             return rescale(deployment, current, sets);
         }
 
@@ -131,7 +131,7 @@ public final class DeploymentController extends KeyedController {
                 scale(deployment, set, count);
             }
         }
-        if (Values.isTrue(deployment.getSpec().getPaused())) {
+        if (OptionalFields.isTrue(deployment.getSpec().getPaused())) {
             removeHistory(
                     deployment,
                     old.stream()
@@ -261,16 +261,16 @@ public final class DeploymentController extends KeyedController {
         statuses.change(
                 deployment,
                 live -> live.getStatus()
-                        .setCollisionCount(Values.or(live.getStatus().getCollisionCount(), 0) + 1));
+                        .setCollisionCount(OptionalFields.or(live.getStatus().getCollisionCount(), 0) + 1));
         throw new IllegalStateException(
                 "the name " + wanted.getMetadata().getName() + " is taken by another template; trying the next hash");
     }
 
     private ReplicaSet annotate(Deployment deployment, ReplicaSet set, long revision) {
-        Map<String, String> present = Values.or(set.getMetadata().getAnnotations());
+        Map<String, String> present = OptionalFields.or(set.getMetadata().getAnnotations());
         Map<String, String> wanted = Revisions.annotations(deployment, present, revision);
-        boolean sameReadiness = Values.or(set.getSpec().getMinReadySeconds(), 0)
-                == Values.or(deployment.getSpec().getMinReadySeconds(), 0);
+        boolean sameReadiness = OptionalFields.or(set.getSpec().getMinReadySeconds(), 0)
+                == OptionalFields.or(deployment.getSpec().getMinReadySeconds(), 0);
         if (wanted.equals(present) && sameReadiness) {
             return set;
         }
@@ -333,7 +333,7 @@ public final class DeploymentController extends KeyedController {
     }
 
     private void removeHistory(Deployment deployment, List<ReplicaSet> old) {
-        int kept = Values.or(deployment.getSpec().getRevisionHistoryLimit(), DEFAULT_HISTORY);
+        int kept = OptionalFields.or(deployment.getSpec().getRevisionHistoryLimit(), DEFAULT_HISTORY);
         List<ReplicaSet> empty = old.stream()
                 .filter(set -> set.getMetadata().getDeletionTimestamp() == null)
                 .filter(set -> Rollout.count(set) == 0 && Rollout.running(List.of(set)) == 0)
@@ -386,8 +386,8 @@ public final class DeploymentController extends KeyedController {
                         status,
                         "ReplicaFailure",
                         failure.getStatus(),
-                        Values.or(failure.getReason(), ""),
-                        Values.or(failure.getMessage(), ""),
+                        OptionalFields.or(failure.getReason(), ""),
+                        OptionalFields.or(failure.getMessage(), ""),
                         now()))
                 .orElseGet(() -> Progress.without(status, "ReplicaFailure"));
     }
@@ -396,7 +396,8 @@ public final class DeploymentController extends KeyedController {
         String desired = Integer.toString(Rollout.replicas(deployment));
         return sets.stream()
                 .filter(set -> Rollout.count(set) > 0)
-                .map(set -> Values.or(set.getMetadata().getAnnotations()).get(Revisions.DESIRED))
+                .map(set ->
+                        OptionalFields.or(set.getMetadata().getAnnotations()).get(Revisions.DESIRED))
                 .anyMatch(known -> known != null && !known.equals(desired));
     }
 

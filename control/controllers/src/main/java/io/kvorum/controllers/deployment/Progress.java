@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,19 +49,21 @@ final class Progress {
         boolean enough = available >= Rollout.replicas(deployment) - Rollout.maxUnavailable(deployment);
         DeploymentStatus counted = status(before(deployment));
         counted.setObservedGeneration(deployment.getMetadata().getGeneration());
-        counted.setReplicas(Values.omitZero(total));
+        counted.setReplicas(OptionalFields.omitZero(total));
         counted.setUpdatedReplicas(
-                Values.omitZero(Rollout.running(current.stream().toList())));
-        counted.setReadyReplicas(Values.omitZero(all.stream()
-                .mapToInt(set ->
-                        set.getStatus() == null ? 0 : Values.or(set.getStatus().getReadyReplicas(), 0))
+                OptionalFields.omitZero(Rollout.running(current.stream().toList())));
+        counted.setReadyReplicas(OptionalFields.omitZero(all.stream()
+                .mapToInt(set -> set.getStatus() == null
+                        ? 0
+                        : OptionalFields.or(set.getStatus().getReadyReplicas(), 0))
                 .sum()));
         counted.setTerminatingReplicas(all.stream()
-                .mapToInt(set ->
-                        set.getStatus() == null ? 0 : Values.or(set.getStatus().getTerminatingReplicas(), 0))
+                .mapToInt(set -> set.getStatus() == null
+                        ? 0
+                        : OptionalFields.or(set.getStatus().getTerminatingReplicas(), 0))
                 .sum());
-        counted.setAvailableReplicas(Values.omitZero(available));
-        counted.setUnavailableReplicas(Values.omitZero(Math.max(0, Rollout.count(all) - available)));
+        counted.setAvailableReplicas(OptionalFields.omitZero(available));
+        counted.setUnavailableReplicas(OptionalFields.omitZero(Math.max(0, Rollout.count(all) - available)));
         return enough
                 ? with(
                         counted,
@@ -112,7 +114,7 @@ final class Progress {
         String reason = condition(status, PROGRESSING)
                 .map(DeploymentCondition::getReason)
                 .orElse("");
-        boolean isPaused = Values.isTrue(deployment.getSpec().getPaused());
+        boolean isPaused = OptionalFields.isTrue(deployment.getSpec().getPaused());
         if (!hasDeadline(deployment) || reason.equals(TIMED_OUT) || isPaused == reason.equals(PAUSED)) {
             return Optional.empty();
         }
@@ -132,32 +134,33 @@ final class Progress {
                         .contains(known.get().getReason())) {
             return Optional.empty();
         }
-        Instant deadline = Values.time(known.get().getLastUpdateTime())
-                .plusSeconds(Values.or(deployment.getSpec().getProgressDeadlineSeconds(), 600));
+        Instant deadline = OptionalFields.time(known.get().getLastUpdateTime())
+                .plusSeconds(OptionalFields.or(deployment.getSpec().getProgressDeadlineSeconds(), 600));
         Duration left = Duration.between(now, deadline);
         return Optional.of(left.isNegative() ? Duration.ofSeconds(1) : left.plusSeconds(1));
     }
 
     static boolean hasDeadline(Deployment deployment) {
-        return Values.or(deployment.getSpec().getProgressDeadlineSeconds(), NO_DEADLINE) != NO_DEADLINE;
+        return OptionalFields.or(deployment.getSpec().getProgressDeadlineSeconds(), NO_DEADLINE) != NO_DEADLINE;
     }
 
     static boolean isComplete(Deployment deployment, DeploymentStatus status) {
         int wanted = Rollout.replicas(deployment);
-        return Values.or(status.getUpdatedReplicas(), 0) == wanted
-                && Values.or(status.getReplicas(), 0) == wanted
-                && Values.or(status.getAvailableReplicas(), 0) == wanted
-                && Values.or(status.getObservedGeneration(), 0L)
-                        >= Values.or(deployment.getMetadata().getGeneration(), 0L);
+        return OptionalFields.or(status.getUpdatedReplicas(), 0) == wanted
+                && OptionalFields.or(status.getReplicas(), 0) == wanted
+                && OptionalFields.or(status.getAvailableReplicas(), 0) == wanted
+                && OptionalFields.or(status.getObservedGeneration(), 0L)
+                        >= OptionalFields.or(deployment.getMetadata().getGeneration(), 0L);
     }
 
     private static boolean hasProgressed(DeploymentStatus before, DeploymentStatus after) {
-        int oldBefore = Values.or(before.getReplicas(), 0) - Values.or(before.getUpdatedReplicas(), 0);
-        int oldAfter = Values.or(after.getReplicas(), 0) - Values.or(after.getUpdatedReplicas(), 0);
-        return Values.or(after.getUpdatedReplicas(), 0) > Values.or(before.getUpdatedReplicas(), 0)
+        int oldBefore = OptionalFields.or(before.getReplicas(), 0) - OptionalFields.or(before.getUpdatedReplicas(), 0);
+        int oldAfter = OptionalFields.or(after.getReplicas(), 0) - OptionalFields.or(after.getUpdatedReplicas(), 0);
+        return OptionalFields.or(after.getUpdatedReplicas(), 0) > OptionalFields.or(before.getUpdatedReplicas(), 0)
                 || oldAfter < oldBefore
-                || Values.or(after.getReadyReplicas(), 0) > Values.or(before.getReadyReplicas(), 0)
-                || Values.or(after.getAvailableReplicas(), 0) > Values.or(before.getAvailableReplicas(), 0);
+                || OptionalFields.or(after.getReadyReplicas(), 0) > OptionalFields.or(before.getReadyReplicas(), 0)
+                || OptionalFields.or(after.getAvailableReplicas(), 0)
+                        > OptionalFields.or(before.getAvailableReplicas(), 0);
     }
 
     private static boolean isOutOfTime(Deployment deployment, Optional<DeploymentCondition> known, Instant now) {
@@ -167,15 +170,15 @@ final class Progress {
         if (TIMED_OUT.equals(known.get().getReason())) {
             return true;
         }
-        long seconds = Values.or(deployment.getSpec().getProgressDeadlineSeconds(), 600);
-        return now.isAfter(Values.time(known.get().getLastUpdateTime()).plusSeconds(seconds));
+        long seconds = OptionalFields.or(deployment.getSpec().getProgressDeadlineSeconds(), 600);
+        return now.isAfter(OptionalFields.time(known.get().getLastUpdateTime()).plusSeconds(seconds));
     }
 
     private static DeploymentStatus renewed(
             DeploymentStatus status, Optional<DeploymentCondition> known, String message, Instant now) {
         String since = known.filter(condition -> "True".equals(condition.getStatus()))
                 .map(DeploymentCondition::getLastTransitionTime)
-                .orElse(Values.text(now));
+                .orElse(OptionalFields.text(now));
         return replaced(status, PROGRESSING, condition(PROGRESSING, "True", "ReplicaSetUpdated", message, since, now));
     }
 
@@ -194,7 +197,7 @@ final class Progress {
         if (sameValue && reason.equals(known.get().getReason())) {
             return status;
         }
-        String since = sameValue ? known.get().getLastTransitionTime() : Values.text(now);
+        String since = sameValue ? known.get().getLastTransitionTime() : OptionalFields.text(now);
         return replaced(status, type, condition(type, value, reason, message, since, now));
     }
 
@@ -219,12 +222,12 @@ final class Progress {
         condition.setStatus(value);
         condition.setReason(reason);
         condition.setMessage(message);
-        condition.setLastUpdateTime(Values.text(now));
+        condition.setLastUpdateTime(OptionalFields.text(now));
         condition.setLastTransitionTime(since);
         return condition;
     }
 
     private static boolean isEqual(Integer one, Integer other) {
-        return Values.or(one, 0) == Values.or(other, 0);
+        return OptionalFields.or(one, 0) == OptionalFields.or(other, 0);
     }
 }

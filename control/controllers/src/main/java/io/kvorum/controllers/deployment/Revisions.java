@@ -8,9 +8,9 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetSpec;
 import io.kvorum.controllers.Metadata;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodTemplates;
-import io.kvorum.controllers.Values;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ final class Revisions {
             "deprecated.deployment.rollback.to");
 
     static final Comparator<ReplicaSet> OLDEST_FIRST = Comparator.<ReplicaSet, Instant>comparing(
-                    set -> Values.time(set.getMetadata().getCreationTimestamp()))
+                    set -> OptionalFields.time(set.getMetadata().getCreationTimestamp()))
             .thenComparing(set -> set.getMetadata().getName());
 
     private Revisions() {}
@@ -57,7 +57,7 @@ final class Revisions {
     }
 
     static long of(HasMetadata object) {
-        String text = Values.or(object.getMetadata().getAnnotations()).getOrDefault(REVISION, "0");
+        String text = OptionalFields.or(object.getMetadata().getAnnotations()).getOrDefault(REVISION, "0");
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
@@ -72,7 +72,7 @@ final class Revisions {
     /** Returns a ReplicaSet's annotations merged with those that it copies from its Deployment. */
     static Map<String, String> annotations(Deployment deployment, Map<String, String> present, long revision) {
         Map<String, String> all = new LinkedHashMap<>(present);
-        Values.or(deployment.getMetadata().getAnnotations()).forEach((name, value) -> {
+        OptionalFields.or(deployment.getMetadata().getAnnotations()).forEach((name, value) -> {
             if (!OWN.contains(name)) {
                 all.put(name, value);
             }

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateDeployment;
 import io.kvorum.controllers.IntOrPercent;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ final class Rollout {
     private Rollout() {}
 
     static int replicas(Deployment deployment) {
-        return Values.or(deployment.getSpec().getReplicas(), 1);
+        return OptionalFields.or(deployment.getSpec().getReplicas(), 1);
     }
 
     static boolean isRolling(Deployment deployment) {
@@ -60,7 +60,7 @@ final class Rollout {
     }
 
     static int count(ReplicaSet set) {
-        return Values.or(set.getSpec().getReplicas(), 1);
+        return OptionalFields.or(set.getSpec().getReplicas(), 1);
     }
 
     static int count(List<ReplicaSet> sets) {
@@ -68,7 +68,7 @@ final class Rollout {
     }
 
     static int available(ReplicaSet set) {
-        return set.getStatus() == null ? 0 : Values.or(set.getStatus().getAvailableReplicas(), 0);
+        return set.getStatus() == null ? 0 : OptionalFields.or(set.getStatus().getAvailableReplicas(), 0);
     }
 
     static int available(List<ReplicaSet> sets) {
@@ -77,8 +77,9 @@ final class Rollout {
 
     static int running(List<ReplicaSet> sets) {
         return sets.stream()
-                .mapToInt(set ->
-                        set.getStatus() == null ? 0 : Values.or(set.getStatus().getReplicas(), 0))
+                .mapToInt(set -> set.getStatus() == null
+                        ? 0
+                        : OptionalFields.or(set.getStatus().getReplicas(), 0))
                 .sum();
     }
 
@@ -176,7 +177,7 @@ final class Rollout {
         return count(current) == wanted
                 && available(current) == wanted
                 && Integer.toString(wanted)
-                        .equals(Values.or(current.getMetadata().getAnnotations())
+                        .equals(OptionalFields.or(current.getMetadata().getAnnotations())
                                 .get(Revisions.DESIRED));
     }
 
@@ -205,7 +206,7 @@ final class Rollout {
 
     /** This set's part of the change, measured against the total that was allowed when it got its size. */
     private static int share(ReplicaSet set, int allowed, int toAdd, int added) {
-        Map<String, String> annotations = Values.or(set.getMetadata().getAnnotations());
+        Map<String, String> annotations = OptionalFields.or(set.getMetadata().getAnnotations());
         int formerly;
         try {
             formerly = Integer.parseInt(annotations.getOrDefault(Revisions.MAX, Integer.toString(allowed)));

@@ -5,15 +5,15 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.controllers.Metadata;
-import io.kvorum.controllers.OwnWrites;
+import io.kvorum.controllers.MutationCache;
 import java.util.function.Consumer;
 
 /** Writes the status and the revision annotation of Deployments, and reads from the server only after a conflict. Thread-safe. */
 final class StatusWriter {
     private final ObjectApi api;
-    private final OwnWrites<Deployment> latest;
+    private final MutationCache<Deployment> latest;
 
-    StatusWriter(ObjectApi api, OwnWrites<Deployment> latest) {
+    StatusWriter(ObjectApi api, MutationCache<Deployment> latest) {
         this.api = api;
         this.latest = latest;
     }

@@ -11,9 +11,9 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReferenc
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.ScaleTarget;
-import io.kvorum.controllers.Values;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ final class ControllerScales {
 
     private record Scale(String uid, int replicas, boolean isWatched) {
         static Scale of(HasMetadata controller, @Nullable Integer replicas) {
-            return new Scale(controller.getMetadata().getUid(), Values.or(replicas, 1), true);
+            return new Scale(controller.getMetadata().getUid(), OptionalFields.or(replicas, 1), true);
         }
     }
 

@@ -15,10 +15,10 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.SelectorIndex;
 import io.kvorum.controllers.SelectorText;
-import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -135,13 +135,15 @@ public final class DisruptionController extends KeyedController {
     /** Recent evictions whose pods are not terminating yet. */
     private Map<String, String> stillEvicted(PodDisruptionBudget budget, List<Pod> mine) {
         Map<String, String> evicted = new LinkedHashMap<>();
-        Map<String, String> listed = Values.or(status(budget).getDisruptedPods());
+        Map<String, String> listed = OptionalFields.or(status(budget).getDisruptedPods());
         for (Pod pod : mine) {
             String at = listed.get(pod.getMetadata().getName());
             if (at == null || PodState.isDeleting(pod)) {
                 continue;
             }
-            if (Values.time(at).plus(FORGET_EVICTION).isAfter(context.clock().instant())) {
+            if (OptionalFields.time(at)
+                    .plus(FORGET_EVICTION)
+                    .isAfter(context.clock().instant())) {
                 evicted.put(pod.getMetadata().getName(), at);
             } else {
                 context.events()
@@ -175,7 +177,7 @@ public final class DisruptionController extends KeyedController {
                         .withMessage(message)
                         .withLastTransitionTime(known.filter(condition -> value.equals(condition.getStatus()))
                                 .map(Condition::getLastTransitionTime)
-                                .orElse(Values.now(context.clock())))
+                                .orElse(OptionalFields.now(context.clock())))
                         .withObservedGeneration(counted.getObservedGeneration())
                         .build());
         PodDisruptionBudgetStatus status = new PodDisruptionBudgetStatusBuilder(counted)

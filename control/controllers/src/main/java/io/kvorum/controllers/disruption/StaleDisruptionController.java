@@ -11,7 +11,7 @@ import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -53,7 +53,7 @@ public final class StaleDisruptionController extends KeyedController {
         }
         Duration left = Duration.between(
                 context.clock().instant(),
-                Values.time(condition.get().getLastTransitionTime()).plus(TIMEOUT));
+                OptionalFields.time(condition.get().getLastTransitionTime()).plus(TIMEOUT));
         if (left.isPositive()) {
             return Result.again(left);
         }
@@ -61,7 +61,7 @@ public final class StaleDisruptionController extends KeyedController {
                 .withType(DisruptionTarget.TYPE)
                 .withStatus("False")
                 .withObservedGeneration(pod.get().getMetadata().getGeneration())
-                .withLastTransitionTime(Values.now(context.clock()))
+                .withLastTransitionTime(OptionalFields.now(context.clock()))
                 .build();
         Pod changed = new PodBuilder(pod.get()).build();
         changed.getStatus().getConditions().replaceAll(each -> each.equals(condition.get()) ? reset : each);

@@ -9,7 +9,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +44,7 @@ public final class EndpointMirrorController extends KeyedController {
     }
 
     private static Optional<ObjectKey> source(EndpointSlice slice) {
-        Map<String, String> labels = Values.or(slice.getMetadata().getLabels());
+        Map<String, String> labels = OptionalFields.or(slice.getMetadata().getLabels());
         return MirroredSlices.MANAGER.equals(labels.get(Slices.MANAGED_BY))
                 ? Optional.ofNullable(labels.get(Slices.SERVICE))
                         .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name))
@@ -98,9 +98,10 @@ public final class EndpointMirrorController extends KeyedController {
     }
 
     private boolean isMirrored(ObjectKey key, Endpoints found) {
-        boolean isWished =
-                !"true".equals(Values.or(found.getMetadata().getLabels()).get(SKIP))
-                        && !Values.or(found.getMetadata().getAnnotations()).containsKey(LEADER);
+        boolean isWished = !"true"
+                        .equals(OptionalFields.or(found.getMetadata().getLabels())
+                                .get(SKIP))
+                && !OptionalFields.or(found.getMetadata().getAnnotations()).containsKey(LEADER);
         return isWished
                 && found.getMetadata().getDeletionTimestamp() == null
                 && services.find(key)

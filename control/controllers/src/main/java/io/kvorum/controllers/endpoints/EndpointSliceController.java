@@ -11,8 +11,8 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.SelectorIndex;
-import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +63,7 @@ public final class EndpointSliceController extends KeyedController {
     }
 
     private static List<String> serviceOf(EndpointSlice slice) {
-        var labels = Values.or(slice.getMetadata().getLabels());
+        var labels = OptionalFields.or(slice.getMetadata().getLabels());
         String name = labels.get(Slices.SERVICE);
         return name == null || !Slices.MANAGER.equals(labels.get(Slices.MANAGED_BY))
                 ? List.of()
@@ -89,8 +89,8 @@ public final class EndpointSliceController extends KeyedController {
             return Result.again(Duration.ofMillis(50));
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
-                .filter(Backend::counts)
-                .filter(pod -> Values.isTrue(service.getSpec().getPublishNotReadyAddresses()) || hasNode(pod))
+                .filter(PodEndpoint::counts)
+                .filter(pod -> OptionalFields.isTrue(service.getSpec().getPublishNotReadyAddresses()) || hasNode(pod))
                 .toList();
         Slices.Changes changes = Slices.fit(service, backends, present, this::zoneOf);
         Optional<String> trigger = triggers.next(service, backends);
@@ -100,7 +100,7 @@ public final class EndpointSliceController extends KeyedController {
             write(key, changes);
         } catch (KubernetesClientException e) {
             boolean isLeaving =
-                    e.getCode() == 403 && Values.or(e.getMessage(), "").contains("being terminated");
+                    e.getCode() == 403 && OptionalFields.or(e.getMessage(), "").contains("being terminated");
             if (!isLeaving) {
                 throw e;
             }
@@ -130,12 +130,13 @@ public final class EndpointSliceController extends KeyedController {
     }
 
     private static Optional<String> zoneOf(Node node) {
-        return Optional.ofNullable(Values.or(node.getMetadata().getLabels()).get("topology.kubernetes.io/zone"));
+        return Optional.ofNullable(
+                OptionalFields.or(node.getMetadata().getLabels()).get("topology.kubernetes.io/zone"));
     }
 
     /** The pods of a deleted node still look ready until they are garbage collected. */
     private boolean hasNode(Pod pod) {
-        return nodes.find(ObjectKey.ofCluster(Values.or(pod.getSpec().getNodeName(), "")))
+        return nodes.find(ObjectKey.ofCluster(OptionalFields.or(pod.getSpec().getNodeName(), "")))
                 .isPresent();
     }
 }

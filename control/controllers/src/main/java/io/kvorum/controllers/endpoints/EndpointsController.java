@@ -17,9 +17,9 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Metadata;
-import io.kvorum.controllers.OwnWrites;
+import io.kvorum.controllers.MutationCache;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.SelectorIndex;
-import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class EndpointsController extends KeyedController {
     private final ControllerContext context;
     private final Informer<Service> services;
 
-    private final OwnWrites<Endpoints> latest;
+    private final MutationCache<Endpoints> latest;
     private final TriggerTimes triggers = new TriggerTimes();
     /** UIDs of the Endpoints that existed when their Service was deleted, until they are deleted too. */
     private final Map<ObjectKey, String> ofDeletedServices = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ public final class EndpointsController extends KeyedController {
         this.services = context.informers().of(Service.class);
 
         Informer<Endpoints> endpoints = context.informers().of(Endpoints.class);
-        this.latest = new OwnWrites<>(endpoints);
+        this.latest = new MutationCache<>(endpoints);
         SelectorIndex selectors = new SelectorIndex();
         services.onChange((before, after) -> {
             ObjectKey key = ObjectKey.of(newest(before, after));
@@ -90,13 +90,13 @@ public final class EndpointsController extends KeyedController {
             return Result.done();
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
-                .filter(Backend::counts)
+                .filter(PodEndpoint::counts)
                 .toList();
         List<EndpointSubset> subsets = subsets(service, backends);
         Map<String, String> labels = labels(service);
         boolean isSame = present.isPresent()
                 && present.get().getSubsets().equals(subsets)
-                && Values.or(present.get().getMetadata().getLabels()).equals(labels);
+                && OptionalFields.or(present.get().getMetadata().getLabels()).equals(labels);
         Optional<String> trigger = triggers.next(service, backends);
         if (!isSame) {
             write(service, present, subsets, labels, trigger);
@@ -106,7 +106,7 @@ public final class EndpointsController extends KeyedController {
 
     private static boolean isOurs(Endpoints endpoints) {
         return "endpoint-controller"
-                .equals(Values.or(endpoints.getMetadata().getLabels()).get(MANAGED_BY));
+                .equals(OptionalFields.or(endpoints.getMetadata().getLabels()).get(MANAGED_BY));
     }
 
     private void write(
@@ -131,7 +131,7 @@ public final class EndpointsController extends KeyedController {
             }
         } catch (KubernetesClientException e) {
             boolean isLeaving =
-                    e.getCode() == 403 && Values.or(e.getMessage(), "").contains("being terminated");
+                    e.getCode() == 403 && OptionalFields.or(e.getMessage(), "").contains("being terminated");
             if (!isLeaving) {
                 throw e;
             }
@@ -140,7 +140,7 @@ public final class EndpointsController extends KeyedController {
 
     private static Map<String, String> labels(Service service) {
         Map<String, String> labels =
-                new LinkedHashMap<>(Values.or(service.getMetadata().getLabels()));
+                new LinkedHashMap<>(OptionalFields.or(service.getMetadata().getLabels()));
         labels.remove(Slices.HEADLESS);
         labels.put(MANAGED_BY, "endpoint-controller");
         if ("None".equals(service.getSpec().getClusterIP())) {
@@ -151,12 +151,12 @@ public final class EndpointsController extends KeyedController {
 
     static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
         String family = service.getSpec().getIpFamilies().isEmpty()
-                ? Values.or(service.getSpec().getClusterIP(), "").contains(":") ? "IPv6" : "IPv4"
+                ? OptionalFields.or(service.getSpec().getClusterIP(), "").contains(":") ? "IPv6" : "IPv4"
                 : service.getSpec().getIpFamilies().getFirst();
-        boolean publishes = Values.isTrue(service.getSpec().getPublishNotReadyAddresses());
-        Map<List<Backend.Port>, Addresses> byPort = new LinkedHashMap<>();
+        boolean publishes = OptionalFields.isTrue(service.getSpec().getPublishNotReadyAddresses());
+        Map<List<PodEndpoint.Port>, Addresses> byPort = new LinkedHashMap<>();
         pods.stream().limit(MOST).forEach(pod -> {
-            Backend backend = Backend.of(service, pod);
+            PodEndpoint backend = PodEndpoint.of(service, pod);
             Optional<String> address = backend.address(family);
             boolean hasPorts =
                     !backend.ports().isEmpty() || service.getSpec().getPorts().isEmpty();
@@ -164,7 +164,7 @@ public final class EndpointsController extends KeyedController {
             boolean isListed = isReady || (!PodState.isDeleting(pod) && mayBecomeReady(pod));
             if (address.isPresent() && hasPorts && isListed) {
                 EndpointAddress entry = address(service, pod, address.get());
-                for (List<Backend.Port> port : eachAlone(backend.ports())) {
+                for (List<PodEndpoint.Port> port : eachAlone(backend.ports())) {
                     Addresses group =
                             byPort.computeIfAbsent(port, _ -> new Addresses(new ArrayList<>(), new ArrayList<>()));
                     (isReady ? group.ready : group.notReady).add(entry);
@@ -175,13 +175,13 @@ public final class EndpointsController extends KeyedController {
     }
 
     /** A Service without ports has one group without ports. */
-    private static List<List<Backend.Port>> eachAlone(List<Backend.Port> ports) {
+    private static List<List<PodEndpoint.Port>> eachAlone(List<PodEndpoint.Port> ports) {
         return ports.isEmpty() ? List.of(ports) : ports.stream().map(List::of).toList();
     }
 
     /** Ports with the same addresses share a subset, so each port is in exactly one. */
-    private static List<EndpointSubset> pack(Map<List<Backend.Port>, Addresses> byPort) {
-        Map<Addresses, List<Backend.Port>> groups = new LinkedHashMap<>();
+    private static List<EndpointSubset> pack(Map<List<PodEndpoint.Port>, Addresses> byPort) {
+        Map<Addresses, List<PodEndpoint.Port>> groups = new LinkedHashMap<>();
         byPort.forEach((port, addresses) ->
                 groups.computeIfAbsent(addresses, _ -> new ArrayList<>()).addAll(port));
         List<EndpointSubset> subsets = new ArrayList<>();
@@ -202,11 +202,11 @@ public final class EndpointsController extends KeyedController {
         result.setIp(address);
         result.setNodeName(pod.getSpec().getNodeName());
         result.setHostname(isNamed ? pod.getSpec().getHostname() : null);
-        result.setTargetRef(Backend.reference(pod));
+        result.setTargetRef(PodEndpoint.reference(pod));
         return result;
     }
 
-    private static EndpointPort port(Backend.Port port) {
+    private static EndpointPort port(PodEndpoint.Port port) {
         return new EndpointPortBuilder()
                 .withName(port.name().isEmpty() ? null : port.name())
                 .withProtocol(port.protocol())

@@ -9,8 +9,8 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
-import io.kvorum.controllers.Values;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -61,8 +61,8 @@ final class MirroredSlices {
     private static List<EndpointPort> ports(EndpointSubset subset) {
         return subset.getPorts().stream()
                 .map(port -> new EndpointPortBuilder()
-                        .withName(Values.or(port.getName(), ""))
-                        .withProtocol(Values.or(port.getProtocol(), "TCP"))
+                        .withName(OptionalFields.or(port.getName(), ""))
+                        .withProtocol(OptionalFields.or(port.getProtocol(), "TCP"))
                         .withPort(port.getPort())
                         .withAppProtocol(port.getAppProtocol())
                         .build())
@@ -98,7 +98,7 @@ final class MirroredSlices {
         String name = endpoints.getMetadata().getName();
         String suffix = Integer.toHexString(group.toString().hashCode());
         Map<String, String> annotations =
-                new LinkedHashMap<>(Values.or(endpoints.getMetadata().getAnnotations()));
+                new LinkedHashMap<>(OptionalFields.or(endpoints.getMetadata().getAnnotations()));
         annotations.remove(TriggerTimes.ANNOTATION);
         annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
         return new EndpointSliceBuilder()
@@ -107,8 +107,8 @@ final class MirroredSlices {
                 .withName(name + "-" + suffix)
                 .withGenerateName(name + "-")
                 .withAnnotations(annotations)
-                .withLabels(
-                        new LinkedHashMap<>(Values.or(endpoints.getMetadata().getLabels())))
+                .withLabels(new LinkedHashMap<>(
+                        OptionalFields.or(endpoints.getMetadata().getLabels())))
                 .addToLabels(Slices.SERVICE, name)
                 .addToLabels(Slices.MANAGED_BY, MANAGER)
                 .withOwnerReferences(Owners.controllerReference(endpoints))
@@ -121,9 +121,9 @@ final class MirroredSlices {
 
     static boolean isSame(EndpointSlice one, EndpointSlice other) {
         return one.getEndpoints().equals(other.getEndpoints())
-                && Values.or(one.getMetadata().getAnnotations())
-                        .equals(Values.or(other.getMetadata().getAnnotations()))
-                && Values.or(one.getMetadata().getLabels())
-                        .equals(Values.or(other.getMetadata().getLabels()));
+                && OptionalFields.or(one.getMetadata().getAnnotations())
+                        .equals(OptionalFields.or(other.getMetadata().getAnnotations()))
+                && OptionalFields.or(one.getMetadata().getLabels())
+                        .equals(OptionalFields.or(other.getMetadata().getLabels()));
     }
 }

@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.PodIndexes;
 import io.kvorum.controllers.SelectorIndex;
-import io.kvorum.controllers.Values;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -21,7 +21,7 @@ final class ServicePods {
     static boolean hasSelector(Service service) {
         return service.getSpec() != null
                 && !"ExternalName".equals(service.getSpec().getType())
-                && !Values.or(service.getSpec().getSelector()).isEmpty();
+                && !OptionalFields.or(service.getSpec().getSelector()).isEmpty();
     }
 
     /** Null for a Service whose endpoints are not derived from pods. */
@@ -39,7 +39,8 @@ final class ServicePods {
     /** Reports the Services to reconcile when a pod changes in a way that affects endpoints. */
     static void follow(Informer<Pod> pods, SelectorIndex services, Consumer<ObjectKey> look) {
         pods.onChange((before, after) -> {
-            boolean isBackend = (before != null && Backend.counts(before)) || (after != null && Backend.counts(after));
+            boolean isBackend =
+                    (before != null && PodEndpoint.counts(before)) || (after != null && PodEndpoint.counts(after));
             if (isBackend && (before == null || after == null || isVisible(before, after))) {
                 tell(before, services, look);
                 tell(after, services, look);

@@ -13,8 +13,8 @@ import io.fabric8.kubernetes.api.model.discovery.v1.ForNode;
 import io.fabric8.kubernetes.api.model.discovery.v1.ForZone;
 import io.kvorum.client.PodState;
 import io.kvorum.controllers.Metadata;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
-import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -38,7 +38,7 @@ final class Slices {
     /** The slices to create, update and delete. */
     record Changes(List<EndpointSlice> create, List<EndpointSlice> update, List<EndpointSlice> delete) {}
 
-    private record Group(String family, List<Backend.Port> ports) {}
+    private record Group(String family, List<PodEndpoint.Port> ports) {}
 
     private Slices() {}
 
@@ -79,7 +79,7 @@ final class Slices {
         Map<Group, List<Endpoint>> groups = new LinkedHashMap<>();
         for (String family : families(service, pods)) {
             for (Pod pod : pods) {
-                Backend backend = Backend.of(service, pod);
+                PodEndpoint backend = PodEndpoint.of(service, pod);
                 backend.address(family)
                         .ifPresent(found -> groups.computeIfAbsent(
                                         new Group(family, backend.ports()), fresh -> new ArrayList<>())
@@ -98,9 +98,10 @@ final class Slices {
     private static Set<String> families(Service service, List<Pod> pods) {
         Set<String> families = new LinkedHashSet<>(service.getSpec().getIpFamilies());
         if (families.isEmpty()) {
-            boolean isIpv6 = Values.or(service.getSpec().getClusterIP(), "").contains(":")
-                    || (!pods.isEmpty()
-                            && pods.getFirst().getStatus().getPodIP().contains(":"));
+            boolean isIpv6 =
+                    OptionalFields.or(service.getSpec().getClusterIP(), "").contains(":")
+                            || (!pods.isEmpty()
+                                    && pods.getFirst().getStatus().getPodIP().contains(":"));
             families.add(isIpv6 ? "IPv6" : "IPv4");
         }
         return families;
@@ -110,7 +111,7 @@ final class Slices {
             Service service, Pod pod, String address, Function<String, Optional<String>> zoneOf) {
         boolean serving = PodState.isReady(pod);
         boolean terminating = PodState.isDeleting(pod);
-        boolean publishes = Values.isTrue(service.getSpec().getPublishNotReadyAddresses());
+        boolean publishes = OptionalFields.isTrue(service.getSpec().getPublishNotReadyAddresses());
         boolean isReady = publishes || (serving && !terminating);
         String node = pod.getSpec().getNodeName();
         Optional<String> zone = Optional.ofNullable(node).flatMap(zoneOf);
@@ -124,13 +125,13 @@ final class Slices {
         endpoint.setNodeName(node);
         endpoint.setZone(zone.orElse(null));
         endpoint.setHints(isReady ? hints(service, node, zone) : null);
-        endpoint.setTargetRef(Backend.reference(pod));
+        endpoint.setTargetRef(PodEndpoint.reference(pod));
         return endpoint;
     }
 
     /** Returns the topology hints for the Service's traffic distribution. */
     private static @Nullable EndpointHints hints(Service service, @Nullable String node, Optional<String> zone) {
-        String distribution = Values.or(service.getSpec().getTrafficDistribution(), "");
+        String distribution = OptionalFields.or(service.getSpec().getTrafficDistribution(), "");
         boolean byNode = distribution.equals("PreferSameNode") && node != null;
         boolean byZone = !distribution.isEmpty() && zone.isPresent();
         return byNode || byZone
@@ -216,7 +217,7 @@ final class Slices {
 
     private static Map<String, String> labels(Service service) {
         Map<String, String> labels =
-                new LinkedHashMap<>(Values.or(service.getMetadata().getLabels()));
+                new LinkedHashMap<>(OptionalFields.or(service.getMetadata().getLabels()));
         labels.remove(HEADLESS);
         labels.put(SERVICE, service.getMetadata().getName());
         labels.put(MANAGED_BY, MANAGER);
@@ -239,8 +240,8 @@ final class Slices {
 
     private static boolean isSame(EndpointSlice one, EndpointSlice other) {
         return one.getEndpoints().equals(other.getEndpoints())
-                && Values.or(one.getMetadata().getLabels())
-                        .equals(Values.or(other.getMetadata().getLabels()))
+                && OptionalFields.or(one.getMetadata().getLabels())
+                        .equals(OptionalFields.or(other.getMetadata().getLabels()))
                 && one.getMetadata()
                         .getOwnerReferences()
                         .equals(other.getMetadata().getOwnerReferences());

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Service;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class TriggerTimes {
     Optional<String> next(Service service, List<Pod> pods) {
         ObjectKey key = ObjectKey.of(service);
         String previous = latestTransitions.get(key);
-        String since = Values.or(previous, "");
+        String since = OptionalFields.or(previous, "");
         List<String> transitions = pods.stream()
                 .flatMap(pod -> PodState.condition(pod, "Ready").map(PodCondition::getLastTransitionTime).stream())
                 .filter(time -> time.compareTo(since) > 0)
@@ -44,7 +44,7 @@ final class TriggerTimes {
 
     /** Sets or removes the annotation. */
     static void annotate(ObjectMeta metadata, Optional<String> time) {
-        Map<String, String> annotations = new LinkedHashMap<>(Values.or(metadata.getAnnotations()));
+        Map<String, String> annotations = new LinkedHashMap<>(OptionalFields.or(metadata.getAnnotations()));
         annotations.compute(ANNOTATION, (_, _) -> time.orElse(null));
         metadata.setAnnotations(annotations);
     }

@@ -14,7 +14,7 @@ import io.kvorum.client.ObjectMetadata;
 import io.kvorum.client.WorkQueue;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
-import io.kvorum.controllers.Pacing;
+import io.kvorum.controllers.ReconcileThrottle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -211,7 +211,7 @@ public final class GarbageCollector implements Controller {
     private void queueIfWaiting(String ownerUid) {
         graph.find(ownerUid)
                 .filter(OwnerGraph.Node::isWaitingForDependents)
-                .ifPresent(owner -> queue.addAfter(ownerUid, Pacing.pause(graph.dependentCount(ownerUid))));
+                .ifPresent(owner -> queue.addAfter(ownerUid, ReconcileThrottle.pause(graph.dependentCount(ownerUid))));
     }
 
     private void work() {

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyOnExitCodesRequi
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -50,7 +50,8 @@ final class FailurePolicy {
         }
         return rule.getOnPodConditions().stream()
                 .filter(wanted -> PodState.condition(pod, wanted.getType())
-                        .filter(found -> Values.or(wanted.getStatus(), "True").equals(found.getStatus()))
+                        .filter(found ->
+                                OptionalFields.or(wanted.getStatus(), "True").equals(found.getStatus()))
                         .isPresent())
                 .findFirst()
                 .map(wanted -> "Pod %s has condition %s".formatted(ObjectKey.of(pod), wanted.getType()));
@@ -75,6 +76,6 @@ final class FailurePolicy {
     private static int exitCode(ContainerStatus container) {
         return container.getState() == null || container.getState().getTerminated() == null
                 ? 0
-                : Values.or(container.getState().getTerminated().getExitCode(), 0);
+                : OptionalFields.or(container.getState().getTerminated().getExitCode(), 0);
     }
 }

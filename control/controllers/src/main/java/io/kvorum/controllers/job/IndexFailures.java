@@ -3,7 +3,7 @@ package io.kvorum.controllers.job;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.kvorum.client.PodState;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -49,7 +49,7 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
     }
 
     private static int annotation(Pod pod, String name) {
-        String text = Values.or(pod.getMetadata().getAnnotations()).getOrDefault(name, "0");
+        String text = OptionalFields.or(pod.getMetadata().getAnnotations()).getOrDefault(name, "0");
         return text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
     }
 
@@ -68,7 +68,7 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
 
     /** The indexes that are not tried again. */
     NavigableSet<Integer> exhausted() {
-        int limit = Values.or(job.getSpec().getBackoffLimitPerIndex(), Integer.MAX_VALUE);
+        int limit = OptionalFields.or(job.getSpec().getBackoffLimitPerIndex(), Integer.MAX_VALUE);
         NavigableSet<Integer> exhausted = new TreeSet<>();
         latest.forEach((index, pod) -> {
             if (failures(job, pod) > limit || FailurePolicy.on(job, pod).is("FailIndex")) {
@@ -92,6 +92,6 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
     /** The earliest time at which to create the next pod of this index. */
     Instant backoffEnd(int index) {
         Pod last = latest.get(index);
-        return last == null ? Instant.EPOCH : Jobs.finishedAt(last).plus(JobMemory.POD_BACKOFF.after(attempt(last)));
+        return last == null ? Instant.EPOCH : Jobs.finishedAt(last).plus(JobState.POD_BACKOFF.after(attempt(last)));
     }
 }

@@ -6,8 +6,8 @@ import io.kvorum.client.Informer;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
-import io.kvorum.controllers.Claims;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.PodControl;
@@ -21,16 +21,16 @@ public final class JobController extends KeyedController {
     private final ControllerContext context;
     private final Informer<Job> jobs;
 
-    private final Claims claims;
+    private final ControllerRefManager claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
-    private final Map<ObjectKey, JobMemory> memories = new ConcurrentHashMap<>();
+    private final Map<ObjectKey, JobState> memories = new ConcurrentHashMap<>();
 
     public JobController(ControllerContext context) {
         super("job", 5);
         this.context = context;
         this.jobs = context.informers().of(Job.class);
         Informer<Pod> pods = context.informers().of(Pod.class);
-        this.claims = new Claims(context.api(), Jobs.FINALIZER);
+        this.claims = new ControllerRefManager(context.api(), Jobs.FINALIZER);
 
         pods.onChange((before, after) -> podChanged(expectations, "Job", before, after));
         followOrphans(
@@ -62,8 +62,8 @@ public final class JobController extends KeyedController {
                         key,
                         context.pods().orphans().claimableBy(job, job.getSpec().getSelector())),
                 pod -> selects(job, pod));
-        JobMemory memory = memories.compute(
-                key, (_, known) -> known != null && known.isOf(job) ? known : new JobMemory(job, mine));
+        JobState memory =
+                memories.compute(key, (_, known) -> known != null && known.isOf(job) ? known : new JobState(job, mine));
         if (memory.isStale(job)) {
             return Result.done(); // as does the event for the latest status write
         }

@@ -9,9 +9,9 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.PodControl;
-import io.kvorum.controllers.PodRank;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.ScaleDownOrder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class JobSync {
 
     private final PodControl podControl;
     private final ControllerContext context;
-    private final JobMemory memory;
+    private final JobState memory;
     private final List<Pod> mine;
     private final List<Pod> active;
     private final List<Pod> terminating;
@@ -44,7 +44,7 @@ final class JobSync {
     private Job job;
     private JobStatus status;
 
-    JobSync(PodControl podControl, JobMemory memory, Job job, List<Pod> mine) {
+    JobSync(PodControl podControl, JobState memory, Job job, List<Pod> mine) {
         this.podControl = podControl;
         this.context = podControl.context();
         this.memory = memory;
@@ -65,11 +65,11 @@ final class JobSync {
             return Result.done();
         }
         if (status.getStartTime() == null && !Jobs.isSuspended(job)) {
-            setStartTime(Values.text(now));
+            setStartTime(OptionalFields.text(now));
         }
         List<Pod> tracked = memory.tracked(mine);
         PodCounts noted = PodCounts.of(job).noting(job, tracked, failures);
-        Optional<Outcome> outcome = Outcome.of(new Outcome.Evidence(job, status, noted, mine, now));
+        Optional<JobOutcome> outcome = JobOutcome.of(new JobOutcome.Evidence(job, status, noted, mine, now));
         if (outcome.isPresent()) {
             return end(outcome.get(), noted, tracked);
         }
@@ -107,7 +107,7 @@ final class JobSync {
     }
 
     /** Sets the interim condition and deletes the active pods. The final condition follows once they have terminated. */
-    private Result end(Outcome outcome, PodCounts noted, List<Pod> tracked) {
+    private Result end(JobOutcome outcome, PodCounts noted, List<Pod> tracked) {
         setCondition(outcome.isSuccess() ? "SuccessCriteriaMet" : "FailureTarget", outcome);
         PodCounts counts = count(outcome.isSuccess() ? noted : noted.failingAll(job, tracked), tracked, _ -> true);
         podControl.deleteAll(job, active);
@@ -116,12 +116,12 @@ final class JobSync {
             return Result.done();
         }
         if (status.getStartTime() == null) {
-            setStartTime(Values.text(now));
+            setStartTime(OptionalFields.text(now));
         }
         setCondition(outcome.isSuccess() ? "Complete" : "Failed", outcome);
         if (outcome.isSuccess()) {
             status = new JobStatusBuilder(status)
-                    .withCompletionTime(Values.text(now))
+                    .withCompletionTime(OptionalFields.text(now))
                     .build();
         }
         report(counts);
@@ -140,7 +140,7 @@ final class JobSync {
         return Result.done();
     }
 
-    private void setCondition(String type, Outcome outcome) {
+    private void setCondition(String type, JobOutcome outcome) {
         status = Jobs.with(status, type, "True", outcome.reason(), outcome.message(), now);
     }
 
@@ -161,7 +161,7 @@ final class JobSync {
     private Result work(PodCounts counts) {
         if (Jobs.isTrue(status, "Suspended")) {
             status = Jobs.with(status, "Suspended", "False", "JobResumed", "Job resumed", now);
-            setStartTime(Values.text(now));
+            setStartTime(OptionalFields.text(now));
             context.events().normal(job, "Resumed", "Job resumed");
         }
         int wanted = wantedActive(counts);
@@ -189,7 +189,7 @@ final class JobSync {
         List<Pod> excess = new ArrayList<>();
         Set<Integer> indexes = new HashSet<>();
         int kept = 0;
-        for (Pod pod : PodRank.leastWantedFirst(active, List.of()).reversed()) {
+        for (Pod pod : ScaleDownOrder.leastWantedFirst(active, List.of()).reversed()) {
             boolean isValid =
                     !Jobs.isIndexed(job) || Jobs.index(job, pod).stream().anyMatch(indexes::add);
             if (isValid && kept < wanted) {
@@ -265,7 +265,7 @@ final class JobSync {
     /** The server rejects the write if the Job is stale, which could otherwise count a pod twice. */
     private void report(PodCounts counts) {
         JobStatus wanted = new JobStatusBuilder(counts.into(job, status))
-                .withActive(Values.omitZero(active.size()))
+                .withActive(OptionalFields.omitZero(active.size()))
                 .withReady((int) active.stream().filter(PodState::isReady).count())
                 .withTerminating(terminating.size())
                 .build();

@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobConditionBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.kvorum.client.PodState;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class Jobs {
     private Jobs() {}
 
     static int parallelism(Job job) {
-        return Values.or(job.getSpec().getParallelism(), 1);
+        return OptionalFields.or(job.getSpec().getParallelism(), 1);
     }
 
     static OptionalInt completions(Job job) {
@@ -41,7 +41,7 @@ final class Jobs {
     }
 
     static boolean isSuspended(Job job) {
-        return Values.isTrue(job.getSpec().getSuspend());
+        return OptionalFields.isTrue(job.getSpec().getSuspend());
     }
 
     static JobStatus status(Job job) {
@@ -73,7 +73,8 @@ final class Jobs {
         Long seconds = job.getSpec().getActiveDeadlineSeconds();
         return seconds == null || status.getStartTime() == null || isSuspended(job)
                 ? Optional.empty()
-                : Optional.of(Values.time(status.getStartTime()).plusSeconds(Math.min(seconds, Integer.MAX_VALUE)));
+                : Optional.of(
+                        OptionalFields.time(status.getStartTime()).plusSeconds(Math.min(seconds, Integer.MAX_VALUE)));
     }
 
     static boolean isTrue(JobStatus status, String type) {
@@ -90,8 +91,8 @@ final class Jobs {
 
     static JobStatus with(JobStatus status, String type, String value, String reason, String message, Instant now) {
         Optional<JobCondition> known = condition(status, type);
-        if (known.filter(condition ->
-                        value.equals(condition.getStatus()) && reason.equals(Values.or(condition.getReason(), "")))
+        if (known.filter(condition -> value.equals(condition.getStatus())
+                        && reason.equals(OptionalFields.or(condition.getReason(), "")))
                 .isPresent()) {
             return status;
         }
@@ -105,15 +106,15 @@ final class Jobs {
                         .withStatus(value)
                         .withReason(reason)
                         .withMessage(message)
-                        .withLastProbeTime(Values.text(now))
-                        .withLastTransitionTime(Values.text(now))
+                        .withLastProbeTime(OptionalFields.text(now))
+                        .withLastTransitionTime(OptionalFields.text(now))
                         .build());
         return new JobStatusBuilder(status).withConditions(all).build();
     }
 
     /** Empty if the pod has no index below the Job's completions. */
     static OptionalInt index(Job job, Pod pod) {
-        String text = Values.or(pod.getMetadata().getAnnotations()).get(INDEX);
+        String text = OptionalFields.or(pod.getMetadata().getAnnotations()).get(INDEX);
         try {
             int index = text == null ? -1 : Integer.parseInt(text);
             return index >= 0 && index < completions(job).orElse(0) ? OptionalInt.of(index) : OptionalInt.empty();
@@ -148,10 +149,10 @@ final class Jobs {
         }
         int sum = 0;
         for (ContainerStatus container : pod.getStatus().getContainerStatuses()) {
-            sum += Values.or(container.getRestartCount(), 0);
+            sum += OptionalFields.or(container.getRestartCount(), 0);
         }
         for (ContainerStatus container : pod.getStatus().getInitContainerStatuses()) {
-            sum += Values.or(container.getRestartCount(), 0);
+            sum += OptionalFields.or(container.getRestartCount(), 0);
         }
         return sum;
     }
@@ -161,13 +162,13 @@ final class Jobs {
         ObjectMeta metadata = pod.getMetadata();
         return containersEnd(pod)
                 .or(() -> Optional.ofNullable(metadata.getDeletionTimestamp())
-                        .map(time -> Values.time(time)
-                                .minusSeconds(Values.or(metadata.getDeletionGracePeriodSeconds(), 0L))))
+                        .map(time -> OptionalFields.time(time)
+                                .minusSeconds(OptionalFields.or(metadata.getDeletionGracePeriodSeconds(), 0L))))
                 .or(() -> PodState.condition(pod, "Ready")
                         .filter(ready -> "False".equals(ready.getStatus()))
                         .map(PodCondition::getLastTransitionTime)
-                        .map(Values::time))
-                .orElseGet(() -> Values.time(metadata.getCreationTimestamp()));
+                        .map(OptionalFields::time))
+                .orElseGet(() -> OptionalFields.time(metadata.getCreationTimestamp()));
     }
 
     private static Optional<Instant> containersEnd(Pod pod) {
@@ -186,6 +187,6 @@ final class Jobs {
         return Optional.ofNullable(container.getState())
                 .map(ContainerState::getTerminated)
                 .map(ContainerStateTerminated::getFinishedAt)
-                .map(Values::time);
+                .map(OptionalFields::time);
     }
 }

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPods;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +30,8 @@ record PodCounts(
         JobStatus status = Jobs.status(job);
         UncountedTerminatedPods uncounted = status.getUncountedTerminatedPods();
         return new PodCounts(
-                Values.or(status.getSucceeded(), 0),
-                Values.or(status.getFailed(), 0),
+                OptionalFields.or(status.getSucceeded(), 0),
+                OptionalFields.or(status.getFailed(), 0),
                 new LinkedHashSet<>(uncounted == null ? List.of() : uncounted.getSucceeded()),
                 new LinkedHashSet<>(uncounted == null ? List.of() : uncounted.getFailed()),
                 inRange(job, status.getCompletedIndexes()),
@@ -112,8 +112,8 @@ record PodCounts(
 
     JobStatus into(Job job, JobStatus status) {
         return new JobStatusBuilder(status)
-                .withSucceeded(Values.omitZero(succeeded))
-                .withFailed(Values.omitZero(failed))
+                .withSucceeded(OptionalFields.omitZero(succeeded))
+                .withFailed(OptionalFields.omitZero(failed))
                 .withCompletedIndexes(completedIndexes.isEmpty() ? null : Indexes.format(completedIndexes))
                 .withFailedIndexes(
                         job.getSpec().getBackoffLimitPerIndex() == null ? null : Indexes.format(failedIndexes))

@@ -10,7 +10,7 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Finalizers;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.Map;
 
 /**
@@ -49,7 +49,7 @@ public final class LoadBalancerCleanupController extends KeyedController {
 
     private static boolean isServing(DaemonSet set, Service service) {
         ObjectMeta template = set.getSpec().getTemplate().getMetadata();
-        Map<String, String> labels = template == null ? Map.of() : Values.or(template.getLabels());
+        Map<String, String> labels = template == null ? Map.of() : OptionalFields.or(template.getLabels());
         return service.getMetadata().getName().equals(labels.get("svccontroller.k3s.cattle.io/svcname"))
                 && service.getMetadata().getNamespace().equals(labels.get("svccontroller.k3s.cattle.io/svcnamespace"));
     }

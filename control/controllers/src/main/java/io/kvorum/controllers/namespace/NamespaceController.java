@@ -13,7 +13,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class NamespaceController extends KeyedController {
         report(namespace, undiscovered, left);
         if (!left.isEmpty() || !undiscovered.isEmpty()) {
             boolean isOld = Duration.between(
-                                    Values.time(namespace.getMetadata().getDeletionTimestamp()),
+                                    OptionalFields.time(namespace.getMetadata().getDeletionTimestamp()),
                                     context.clock().instant())
                             .compareTo(Duration.ofSeconds(10))
                     > 0;
@@ -183,7 +183,7 @@ public final class NamespaceController extends KeyedController {
                 .withStatus(holds ? "True" : "False")
                 .withReason(reason)
                 .withMessage(message)
-                .withLastTransitionTime(Values.now(context.clock()))
+                .withLastTransitionTime(OptionalFields.now(context.clock()))
                 .build();
     }
 }

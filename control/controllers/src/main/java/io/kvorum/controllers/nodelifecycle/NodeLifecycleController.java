@@ -11,15 +11,15 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.Informer;
+import io.kvorum.client.InformerScope;
 import io.kvorum.client.Json;
 import io.kvorum.client.NodeState;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class NodeLifecycleController extends KeyedController {
         this.grace = grace;
         this.period = grace.dividedBy(4).compareTo(LONGEST_PERIOD) < 0 ? grace.dividedBy(4) : LONGEST_PERIOD;
         this.nodes = context.informers().of(Node.class);
-        this.leases = context.informers().of(Lease.class, Scope.namespace(LEASES));
+        this.leases = context.informers().of(Lease.class, InformerScope.namespace(LEASES));
 
         nodes.onChange((before, after) -> {
             count(newest(before, after).getMetadata().getName(), after);
@@ -134,7 +134,7 @@ public final class NodeLifecycleController extends KeyedController {
                 .orElse("");
         String heartbeat = NodeTaints.condition(node, "Ready")
                 .filter(ready -> !"Unknown".equals(ready.getStatus()))
-                .map(ready -> Values.or(ready.getLastHeartbeatTime(), ""))
+                .map(ready -> OptionalFields.or(ready.getLastHeartbeatTime(), ""))
                 .orElse("");
         @Nullable Sign last = signs.get(name);
         if (last == null || isNewer(lease, last.lease) || isNewer(heartbeat, last.heartbeat)) {
@@ -177,7 +177,7 @@ public final class NodeLifecycleController extends KeyedController {
         if (known.isPresent() && "Unknown".equals(known.get().getStatus())) {
             return known.get();
         }
-        String now = Values.now(context.clock());
+        String now = OptionalFields.now(context.clock());
         return new NodeConditionBuilder()
                 .withType(type)
                 .withStatus("Unknown")
@@ -203,7 +203,7 @@ public final class NodeLifecycleController extends KeyedController {
     /** Writes taints and pod CIDRs together, because a new node needs both. A conflict is thrown, and the node is reconciled again. */
     private void writeSpec(Node node, boolean mayEvict) {
         List<String> cidrs = ipam.missingOn(node);
-        List<Taint> taints = NodeTaints.wanted(node, mayEvict, Values.now(context.clock()));
+        List<Taint> taints = NodeTaints.wanted(node, mayEvict, OptionalFields.now(context.clock()));
         boolean hasTaints = same(taints, NodeTaints.present(node));
         if (cidrs.isEmpty() && hasTaints) {
             return;
@@ -247,7 +247,7 @@ public final class NodeLifecycleController extends KeyedController {
                                 .addToConditions(new PodConditionBuilder()
                                         .withType("Ready")
                                         .withStatus("False")
-                                        .withLastTransitionTime(Values.now(context.clock()))
+                                        .withLastTransitionTime(OptionalFields.now(context.clock()))
                                         .build())
                                 .endStatus()
                                 .build());

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ final class NodeTaints {
         addIf(keys, node, "DiskPressure", "node.kubernetes.io/disk-pressure");
         addIf(keys, node, "PIDPressure", "node.kubernetes.io/pid-pressure");
         addIf(keys, node, "NetworkUnavailable", "node.kubernetes.io/network-unavailable");
-        if (node.getSpec() != null && Values.isTrue(node.getSpec().getUnschedulable())) {
+        if (node.getSpec() != null && OptionalFields.isTrue(node.getSpec().getUnschedulable())) {
             keys.add("node.kubernetes.io/unschedulable");
         }
         List<Taint> taints = new ArrayList<>();

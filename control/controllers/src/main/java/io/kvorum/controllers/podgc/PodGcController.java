@@ -11,7 +11,7 @@ import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -106,7 +106,7 @@ public final class PodGcController extends KeyedController {
         if (endedKept > 0 && ended.size() > endedKept) {
             ended.stream()
                     .sorted(Comparator.comparing(
-                            pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
+                            pod -> OptionalFields.time(pod.getMetadata().getCreationTimestamp())))
                     .limit(ended.size() - endedKept)
                     .forEach(context.api()::deleteNow);
         }

@@ -10,18 +10,18 @@ import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.controllers.Claims;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.MinReady;
-import io.kvorum.controllers.OwnWrites;
+import io.kvorum.controllers.MutationCache;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodControl;
-import io.kvorum.controllers.PodRank;
 import io.kvorum.controllers.PodTemplates;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.ScaleDownOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,25 +40,25 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
     /** The longest time for which a status write waits for the informer to show the pods just created or deleted. */
     private static final Duration STATUS_DELAY = Duration.ofSeconds(1);
 
-    private final Replicated<T> replicated;
+    private final ReplicatedKind<T> replicated;
     private final ControllerContext context;
     private final Informer<T> owners;
     private final Informer<Pod> pods;
-    private final Claims claims;
+    private final ControllerRefManager claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
     private final PodControl podControl;
-    private final OwnWrites<T> latest;
+    private final MutationCache<T> latest;
     private final Map<ObjectKey, Long> statusDueNanos = new ConcurrentHashMap<>();
 
-    private ReplicaController(String name, Replicated<T> replicated, ControllerContext context) {
+    private ReplicaController(String name, ReplicatedKind<T> replicated, ControllerContext context) {
         super(name, 5);
         this.replicated = replicated;
         this.context = context;
         this.owners = context.informers().of(replicated.kind());
         this.pods = context.informers().of(Pod.class);
-        this.claims = new Claims(context.api());
+        this.claims = new ControllerRefManager(context.api());
         this.podControl = new PodControl(context, expectations);
-        this.latest = new OwnWrites<>(owners);
+        this.latest = new MutationCache<>(owners);
         followOrphans(context.pods().orphans(), followSelectors(owners, replicated::selector));
         pods.onChange((before, after) -> {
             String kind = replicated.kindName();
@@ -149,7 +149,8 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
                             .toList());
         } else {
             podControl.deleteAll(
-                    owner, PodRank.leastWantedFirst(active, related(owner)).subList(0, Math.min(-missing, BURST)));
+                    owner,
+                    ScaleDownOrder.leastWantedFirst(active, related(owner)).subList(0, Math.min(-missing, BURST)));
         }
     }
 
@@ -169,7 +170,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         var template = replicated.template(owner);
         Map<String, String> wanted = template.getMetadata() == null
                 ? Map.of()
-                : Values.or(template.getMetadata().getLabels());
+                : OptionalFields.or(template.getMetadata().getLabels());
         return new ReplicaStatus(
                 active.size(),
                 (int) active.stream()
@@ -179,7 +180,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
                 (int) active.stream().filter(PodState::isReady).count(),
                 (int) active.stream().filter(minReady::isAvailable).count(),
                 replicated.countsTerminating() ? terminating(owner) : 0,
-                Values.or(owner.getMetadata().getGeneration(), 0L),
+                OptionalFields.or(owner.getMetadata().getGeneration(), 0L),
                 failure);
     }
 
@@ -195,7 +196,8 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
             return;
         }
         try {
-            latest.add(context.api().updateStatus(replicated.withStatus(owner, status, Values.now(context.clock()))));
+            latest.add(context.api()
+                    .updateStatus(replicated.withStatus(owner, status, OptionalFields.now(context.clock()))));
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;

@@ -7,14 +7,14 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
 import io.kvorum.controllers.Metadata;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes apps/v1 ReplicaSets. */
-final class ReplicaSets implements Replicated<ReplicaSet> {
+final class ReplicaSets implements ReplicatedKind<ReplicaSet> {
     @Override
     public Class<ReplicaSet> kind() {
         return ReplicaSet.class;
@@ -27,7 +27,7 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
 
     @Override
     public int replicas(ReplicaSet object) {
-        return Values.or(object.getSpec().getReplicas(), 1);
+        return OptionalFields.or(object.getSpec().getReplicas(), 1);
     }
 
     @Override
@@ -42,7 +42,7 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
 
     @Override
     public int minReadySeconds(ReplicaSet object) {
-        return Values.or(object.getSpec().getMinReadySeconds(), 0);
+        return OptionalFields.or(object.getSpec().getMinReadySeconds(), 0);
     }
 
     @Override
@@ -54,12 +54,12 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
     public ReplicaStatus status(ReplicaSet object) {
         ReplicaSetStatus status = object.getStatus() == null ? new ReplicaSetStatus() : object.getStatus();
         return new ReplicaStatus(
-                Values.or(status.getReplicas(), -1),
-                Values.or(status.getFullyLabeledReplicas(), 0),
-                Values.or(status.getReadyReplicas(), 0),
-                Values.or(status.getAvailableReplicas(), 0),
-                Values.or(status.getTerminatingReplicas(), -1),
-                Values.or(status.getObservedGeneration(), 0L),
+                OptionalFields.or(status.getReplicas(), -1),
+                OptionalFields.or(status.getFullyLabeledReplicas(), 0),
+                OptionalFields.or(status.getReadyReplicas(), 0),
+                OptionalFields.or(status.getAvailableReplicas(), 0),
+                OptionalFields.or(status.getTerminatingReplicas(), -1),
+                OptionalFields.or(status.getObservedGeneration(), 0L),
                 status.getConditions().stream()
                         .filter(condition -> "ReplicaFailure".equals(condition.getType()))
                         .findFirst()

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.ReplicationControllerBuilder;
 import io.fabric8.kubernetes.api.model.ReplicationControllerCondition;
 import io.fabric8.kubernetes.api.model.ReplicationControllerConditionBuilder;
 import io.fabric8.kubernetes.api.model.ReplicationControllerStatus;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes core/v1 ReplicationControllers. */
-final class ReplicationControllers implements Replicated<ReplicationController> {
+final class ReplicationControllers implements ReplicatedKind<ReplicationController> {
     @Override
     public Class<ReplicationController> kind() {
         return ReplicationController.class;
@@ -28,12 +28,12 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
 
     @Override
     public int replicas(ReplicationController object) {
-        return Values.or(object.getSpec().getReplicas(), 1);
+        return OptionalFields.or(object.getSpec().getReplicas(), 1);
     }
 
     @Override
     public @Nullable LabelSelector selector(ReplicationController object) {
-        Map<String, String> labels = Values.or(object.getSpec().getSelector());
+        Map<String, String> labels = OptionalFields.or(object.getSpec().getSelector());
         return labels.isEmpty() ? null : new LabelSelector(List.of(), labels);
     }
 
@@ -44,7 +44,7 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
 
     @Override
     public int minReadySeconds(ReplicationController object) {
-        return Values.or(object.getSpec().getMinReadySeconds(), 0);
+        return OptionalFields.or(object.getSpec().getMinReadySeconds(), 0);
     }
 
     @Override
@@ -57,12 +57,12 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
         ReplicationControllerStatus status =
                 object.getStatus() == null ? new ReplicationControllerStatus() : object.getStatus();
         return new ReplicaStatus(
-                Values.or(status.getReplicas(), -1),
-                Values.or(status.getFullyLabeledReplicas(), 0),
-                Values.or(status.getReadyReplicas(), 0),
-                Values.or(status.getAvailableReplicas(), 0),
+                OptionalFields.or(status.getReplicas(), -1),
+                OptionalFields.or(status.getFullyLabeledReplicas(), 0),
+                OptionalFields.or(status.getReadyReplicas(), 0),
+                OptionalFields.or(status.getAvailableReplicas(), 0),
                 0,
-                Values.or(status.getObservedGeneration(), 0L),
+                OptionalFields.or(status.getObservedGeneration(), 0L),
                 status.getConditions().stream()
                         .filter(condition -> "ReplicaFailure".equals(condition.getType()))
                         .findFirst()

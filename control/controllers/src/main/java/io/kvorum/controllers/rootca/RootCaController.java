@@ -4,12 +4,12 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.kvorum.client.Informer;
+import io.kvorum.client.InformerScope;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
-import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.util.Map;
 import java.util.Optional;
 
@@ -30,7 +30,7 @@ public final class RootCaController extends KeyedController {
         this.context = context;
         this.data = Map.of("ca.crt", authorityPem);
         this.namespaces = context.informers().of(Namespace.class);
-        this.maps = context.informers().of(ConfigMap.class, Scope.field("metadata.name", NAME));
+        this.maps = context.informers().of(ConfigMap.class, InformerScope.field("metadata.name", NAME));
         follow(namespaces);
         maps.onChange((before, after) ->
                 enqueue(ObjectKey.ofCluster(newest(before, after).getMetadata().getNamespace())));
@@ -57,7 +57,8 @@ public final class RootCaController extends KeyedController {
                             .withData(data)
                             .build());
         } else if (!data.equals(present.get().getData())
-                || !Values.or(present.get().getMetadata().getAnnotations()).containsKey(DESCRIPTION)) {
+                || !OptionalFields.or(present.get().getMetadata().getAnnotations())
+                        .containsKey(DESCRIPTION)) {
             context.api()
                     .update(new ConfigMapBuilder(present.get())
                             .editMetadata()

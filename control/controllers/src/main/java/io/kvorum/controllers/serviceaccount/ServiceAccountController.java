@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.kvorum.client.Informer;
+import io.kvorum.client.InformerScope;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
-import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public final class ServiceAccountController extends KeyedController {
         super("serviceaccount", 1);
         this.context = context;
         this.namespaces = context.informers().of(Namespace.class);
-        this.accounts = context.informers().of(ServiceAccount.class, Scope.field("metadata.name", NAME));
+        this.accounts = context.informers().of(ServiceAccount.class, InformerScope.field("metadata.name", NAME));
         follow(namespaces);
         accounts.onChange((before, after) -> {
             if (after == null && before != null) {

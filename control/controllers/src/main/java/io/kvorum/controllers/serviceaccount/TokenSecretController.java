@@ -8,15 +8,15 @@ import io.fabric8.kubernetes.api.model.authentication.TokenRequest;
 import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.Informer;
+import io.kvorum.client.InformerScope;
 import io.kvorum.client.MetadataWatch;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.ObjectMetadata;
 import io.kvorum.client.Result;
-import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -57,7 +57,7 @@ public final class TokenSecretController extends KeyedController {
         super("serviceaccount-token", 1);
         this.context = context;
         this.authorityPem = authorityPem;
-        this.secrets = context.informers().of(Secret.class, Scope.field("type", TYPE));
+        this.secrets = context.informers().of(Secret.class, InformerScope.field("type", TYPE));
         secrets.addIndex(BY_ACCOUNT, TokenSecretController::accountReferences);
         secrets.onChange((before, after) -> {
             ObjectKey key = ObjectKey.of(newest(before, after));
@@ -117,14 +117,14 @@ public final class TokenSecretController extends KeyedController {
     private static List<String> accountReferences(Secret secret) {
         return Stream.concat(
                         accountOf(secret).map(ObjectKey::toString).stream(),
-                        Stream.ofNullable(
-                                Values.or(secret.getMetadata().getAnnotations()).get(UID)))
+                        Stream.ofNullable(OptionalFields.or(secret.getMetadata().getAnnotations())
+                                .get(UID)))
                 .toList();
     }
 
     private static Optional<ObjectKey> accountOf(Secret secret) {
         return Optional.ofNullable(
-                        Values.or(secret.getMetadata().getAnnotations()).get(NAME))
+                        OptionalFields.or(secret.getMetadata().getAnnotations()).get(NAME))
                 .map(name -> new ObjectKey(secret.getMetadata().getNamespace(), name));
     }
 
@@ -140,7 +140,7 @@ public final class TokenSecretController extends KeyedController {
             return Result.done();
         }
         Secret secret = found.get();
-        String uid = Values.or(secret.getMetadata().getAnnotations()).get(UID);
+        String uid = OptionalFields.or(secret.getMetadata().getAnnotations()).get(UID);
         Optional<ServiceAccount> live = context.api()
                 .find(ServiceAccount.class, account.get())
                 .filter(present ->
@@ -173,13 +173,14 @@ public final class TokenSecretController extends KeyedController {
     }
 
     private void fill(Secret secret, ServiceAccount account) {
-        Map<String, String> data = new TreeMap<>(Values.or(secret.getData()));
+        Map<String, String> data = new TreeMap<>(OptionalFields.or(secret.getData()));
         data.put("ca.crt", encode(authorityPem));
         data.put("namespace", encode(secret.getMetadata().getNamespace()));
-        if (Values.or(data.get("token"), "").isEmpty()) {
+        if (OptionalFields.or(data.get("token"), "").isEmpty()) {
             data.put("token", encode(token(secret, account)));
         }
-        boolean hasUid = Values.or(secret.getMetadata().getAnnotations()).containsKey(UID);
+        boolean hasUid =
+                OptionalFields.or(secret.getMetadata().getAnnotations()).containsKey(UID);
         if (!hasUid || !data.equals(secret.getData())) {
             context.api()
                     .update(new SecretBuilder(secret)

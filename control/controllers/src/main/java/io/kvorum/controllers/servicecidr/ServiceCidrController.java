@@ -11,7 +11,7 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Finalizers;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.model.IpNetwork;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +66,8 @@ public final class ServiceCidrController extends KeyedController {
                             + " ServiceCIDR");
             return Result.again(PERIOD);
         }
-        Instant end = Values.time(cidr.getMetadata().getDeletionTimestamp()).plus(GRACE);
+        Instant end =
+                OptionalFields.time(cidr.getMetadata().getDeletionTimestamp()).plus(GRACE);
         Duration left = Duration.between(context.clock().instant(), end);
         if (left.isPositive()) {
             return Result.again(left);
@@ -105,7 +106,7 @@ public final class ServiceCidrController extends KeyedController {
                 .withStatus(status)
                 .withReason(reason)
                 .withMessage(message)
-                .withLastTransitionTime(Values.now(context.clock()))
+                .withLastTransitionTime(OptionalFields.now(context.clock()))
                 .build();
         context.api()
                 .changeStatus(

@@ -33,7 +33,7 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
     }
 
     void createClaims(StatefulSet set, Pod pod) {
-        for (PersistentVolumeClaim claim : Identity.claims(set, Identity.ordinal(set, pod))) {
+        for (PersistentVolumeClaim claim : PodIdentity.claims(set, PodIdentity.ordinal(set, pod))) {
             String name = claim.getMetadata().getName();
             Optional<PersistentVolumeClaim> known = claims.find(ObjectKey.of(claim));
             if (known.isEmpty()) {
@@ -71,7 +71,7 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
     }
 
     void restoreLabels(StatefulSet set, Pod pod) {
-        Map<String, String> labels = Identity.labels(set, Identity.ordinal(set, pod));
+        Map<String, String> labels = PodIdentity.labels(set, PodIdentity.ordinal(set, pod));
         if (!PodState.isDeleting(pod)
                 && !LabelSelectors.matches(labels, pod.getMetadata().getLabels())) {
             perform(

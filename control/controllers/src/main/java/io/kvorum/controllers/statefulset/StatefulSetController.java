@@ -15,16 +15,16 @@ import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.controllers.Claims;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.MetadataPatch;
 import io.kvorum.controllers.MinReady;
+import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.SelectorIndex;
 import io.kvorum.controllers.TemplateHistory;
-import io.kvorum.controllers.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -44,7 +44,7 @@ public final class StatefulSetController extends KeyedController {
 
     private final Informer<PersistentVolumeClaim> volumeClaims;
     private final TemplateHistory history;
-    private final Claims claims;
+    private final ControllerRefManager claims;
     private final StatefulPods statefulPods;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
 
@@ -54,7 +54,7 @@ public final class StatefulSetController extends KeyedController {
         this.sets = context.informers().of(StatefulSet.class);
         Informer<Pod> pods = context.informers().of(Pod.class);
         this.history = new TemplateHistory(context.api(), context.informers().of(ControllerRevision.class));
-        this.claims = new Claims(context.api());
+        this.claims = new ControllerRefManager(context.api());
         this.volumeClaims = context.informers().of(PersistentVolumeClaim.class);
         this.statefulPods = new StatefulPods(context, expectations, volumeClaims);
         sets.addIndex(BY_CLAIM_PREFIX, StatefulSetController::claimPrefixes);
@@ -70,7 +70,7 @@ public final class StatefulSetController extends KeyedController {
                 PersistentVolumeClaim claim = newest(before, after);
                 String name = claim.getMetadata().getName();
                 sets.byIndex(BY_CLAIM_PREFIX, prefix(claim)).stream()
-                        .filter(set -> Identity.ordinalOfClaim(set, name) >= 0)
+                        .filter(set -> PodIdentity.ordinalOfClaim(set, name) >= 0)
                         .forEach(set -> enqueue(ObjectKey.of(set)));
             }
         });
@@ -113,8 +113,8 @@ public final class StatefulSetController extends KeyedController {
                                 context.pods()
                                         .orphans()
                                         .claimableBy(set, set.getSpec().getSelector())),
-                        pod -> Identity.ordinal(set, pod) >= 0 && selects(set, pod))
-                .forEach(pod -> mine.put(Identity.ordinal(set, pod), pod));
+                        pod -> PodIdentity.ordinal(set, pod) >= 0 && selects(set, pod))
+                .forEach(pod -> mine.put(PodIdentity.ordinal(set, pod), pod));
         if (set.getMetadata().getDeletionTimestamp() != null) {
             // No new revision, which the garbage collector may just have deleted.
             Optional.ofNullable(set.getStatus())
@@ -157,8 +157,8 @@ public final class StatefulSetController extends KeyedController {
             this.currentName = known == null || known.isEmpty() ? updateName : known;
             this.first = set.getSpec().getOrdinals() == null
                     ? 0
-                    : Values.or(set.getSpec().getOrdinals().getStart(), 0);
-            this.end = first + Values.or(set.getSpec().getReplicas(), 1);
+                    : OptionalFields.or(set.getSpec().getOrdinals().getStart(), 0);
+            this.end = first + OptionalFields.or(set.getSpec().getReplicas(), 1);
             this.minReady = MinReady.of(set.getSpec().getMinReadySeconds(), context.clock());
             this.inOrder = !"Parallel".equals(set.getSpec().getPodManagementPolicy());
         }
@@ -169,7 +169,8 @@ public final class StatefulSetController extends KeyedController {
                     .flatMap(prefix -> volumeClaims.byIndex(BY_CLAIM_PREFIX, prefix).stream())
                     .toList();
             for (PersistentVolumeClaim claim : named) {
-                int ordinal = Identity.ordinalOfClaim(set, claim.getMetadata().getName());
+                int ordinal =
+                        PodIdentity.ordinalOfClaim(set, claim.getMetadata().getName());
                 if (ordinal < 0 || claim.getMetadata().getDeletionTimestamp() != null) {
                     continue;
                 }
@@ -219,7 +220,7 @@ public final class StatefulSetController extends KeyedController {
             boolean isOld = ordinal < first + keptAtCurrentRevision() && !currentName.equals(updateName);
             Optional<PodTemplateSpec> old =
                     isOld ? history.template(new ObjectKey(key.namespace(), currentName)) : Optional.empty();
-            Pod pod = Identity.pod(
+            Pod pod = PodIdentity.pod(
                     set, old.orElse(set.getSpec().getTemplate()), ordinal, old.isPresent() ? currentName : updateName);
             statefulPods.create(set, pod);
             return false;
@@ -231,7 +232,7 @@ public final class StatefulSetController extends KeyedController {
             boolean hasPartition = strategy == null || strategy.getRollingUpdate() != null;
             return hasPartition || isOnDelete() || set.getStatus() == null
                     ? partition()
-                    : Values.or(set.getStatus().getCurrentReplicas(), 0);
+                    : OptionalFields.or(set.getStatus().getCurrentReplicas(), 0);
         }
 
         private boolean tend(Pod pod) {
@@ -272,7 +273,7 @@ public final class StatefulSetController extends KeyedController {
         private void rollOne() {
             for (int ordinal = end - 1; ordinal >= first + partition(); ordinal--) {
                 Pod pod = mine.get(ordinal);
-                if (pod != null && !Identity.isOf(pod, updateName)) {
+                if (pod != null && !PodIdentity.isOf(pod, updateName)) {
                     delete(pod);
                     return;
                 }
@@ -291,7 +292,7 @@ public final class StatefulSetController extends KeyedController {
                             .count();
             for (int ordinal = end - 1; ordinal >= first + partition(); ordinal--) {
                 Pod pod = mine.get(ordinal);
-                if (pod == null || Identity.isOf(pod, updateName) || PodState.isDeleting(pod)) {
+                if (pod == null || PodIdentity.isOf(pod, updateName) || PodState.isDeleting(pod)) {
                     continue;
                 }
                 if (!isAvailable(pod)) { // the pod is unavailable anyway, and the new template may fix it
@@ -325,7 +326,7 @@ public final class StatefulSetController extends KeyedController {
             var strategy = set.getSpec().getUpdateStrategy();
             return strategy == null || strategy.getRollingUpdate() == null
                     ? 0
-                    : Values.or(strategy.getRollingUpdate().getPartition(), 0);
+                    : OptionalFields.or(strategy.getRollingUpdate().getPartition(), 0);
         }
 
         private boolean isAvailable(Pod pod) {
@@ -338,7 +339,7 @@ public final class StatefulSetController extends KeyedController {
 
         private long countOf(String revision) {
             return mine.values().stream()
-                    .filter(pod -> !PodState.isDeleting(pod) && Identity.isOf(pod, revision))
+                    .filter(pod -> !PodState.isDeleting(pod) && PodIdentity.isOf(pod, revision))
                     .count();
         }
 
@@ -352,14 +353,14 @@ public final class StatefulSetController extends KeyedController {
             StatefulSetStatus status = new StatefulSetStatusBuilder(before)
                     .withObservedGeneration(set.getMetadata().getGeneration())
                     .withReplicas(mine.size())
-                    .withReadyReplicas(Values.omitZero(ready.size()))
+                    .withReadyReplicas(OptionalFields.omitZero(ready.size()))
                     .withAvailableReplicas(
                             (int) ready.stream().filter(minReady::isAvailable).count())
-                    .withUpdatedReplicas(Values.omitZero(countOf(updateName)))
-                    .withCurrentReplicas(Values.omitZero(countOf(current)))
+                    .withUpdatedReplicas(OptionalFields.omitZero(countOf(updateName)))
+                    .withCurrentReplicas(OptionalFields.omitZero(countOf(current)))
                     .withCurrentRevision(current)
                     .withUpdateRevision(updateName)
-                    .withCollisionCount(Values.or(before.getCollisionCount(), 0))
+                    .withCollisionCount(OptionalFields.or(before.getCollisionCount(), 0))
                     .build();
             if (!status.equals(before)) {
                 context.api()
@@ -372,13 +373,13 @@ public final class StatefulSetController extends KeyedController {
             history.prune(
                     set,
                     revision -> isUsed(revision.getMetadata().getName()),
-                    Values.or(set.getSpec().getRevisionHistoryLimit(), 10));
+                    OptionalFields.or(set.getSpec().getRevisionHistoryLimit(), 10));
         }
 
         private boolean isUsed(String revision) {
             return revision.equals(updateName)
                     || revision.equals(currentName)
-                    || mine.values().stream().anyMatch(pod -> Identity.isOf(pod, revision));
+                    || mine.values().stream().anyMatch(pod -> PodIdentity.isOf(pod, revision));
         }
     }
 }

@@ -7,21 +7,21 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
-import io.kvorum.controllers.Expiry;
+import io.kvorum.controllers.ExpiredObjectCleaner;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Deletes Jobs {@code ttlSecondsAfterFinished} after they finish. */
 public final class FinishedJobController extends KeyedController {
-    private final Expiry<Job> expiry;
+    private final ExpiredObjectCleaner<Job> expiry;
 
     public FinishedJobController(ControllerContext context) {
         super("ttl-after-finished", 1);
         Informer<Job> jobs = context.informers().of(Job.class);
-        this.expiry =
-                new Expiry<>(context, jobs, Job.class, FinishedJobController::end, ObjectApi.Dependents.FOREGROUND);
+        this.expiry = new ExpiredObjectCleaner<>(
+                context, jobs, Job.class, FinishedJobController::end, ObjectApi.Dependents.FOREGROUND);
         jobs.onChange((before, after) -> {
             if (after != null && after.getSpec().getTtlSecondsAfterFinished() != null) {
                 enqueue(ObjectKey.of(after));
@@ -43,7 +43,7 @@ public final class FinishedJobController extends KeyedController {
                 .filter(condition -> "True".equals(condition.getStatus()))
                 .filter(condition -> "Complete".equals(condition.getType()) || "Failed".equals(condition.getType()))
                 .map(JobCondition::getLastTransitionTime)
-                .map(Values::time)
+                .map(OptionalFields::time)
                 .findFirst()
                 .map(finished -> finished.plusSeconds(ttl));
     }

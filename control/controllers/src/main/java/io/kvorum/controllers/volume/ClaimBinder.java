@@ -17,7 +17,7 @@ import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
+import io.kvorum.controllers.OptionalFields;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,8 @@ public final class ClaimBinder extends KeyedController {
         this.nodes = context.informers().of(Node.class);
         this.api = context.api();
         this.provisioning = new Provisioning(classes, api, context.events());
-        claims.addIndex(BY_PARTNER, claim -> List.of(Values.or(claim.getSpec().getVolumeName(), UNBOUND)));
+        claims.addIndex(
+                BY_PARTNER, claim -> List.of(OptionalFields.or(claim.getSpec().getVolumeName(), UNBOUND)));
         volumes.addIndex(BY_PARTNER, volume -> List.of(claimOf(volume)));
         follow(claims);
         volumes.onChange((before, after) -> volumeChanged(newest(before, after)));
@@ -121,7 +122,7 @@ public final class ClaimBinder extends KeyedController {
         }
         Optional<String> mismatch = wasBound || volume.get().getSpec().getClaimRef() != null
                 ? Optional.empty()
-                : VolumeChoice.mismatch(volume.get(), claim);
+                : VolumeSelection.mismatch(volume.get(), claim);
         if (mismatch.isPresent()) {
             events().warning(
                             claim,
@@ -142,7 +143,7 @@ public final class ClaimBinder extends KeyedController {
                 .byIndex(BY_PARTNER, ObjectKey.of(claim).toString())
                 .stream()
                 .filter(volume -> isHeldBy(volume, claim)
-                        || (VolumeMatch.isFor(volume, claim) && VolumeChoice.fits(volume, claim)))
+                        || (VolumeMatch.isFor(volume, claim) && VolumeSelection.fits(volume, claim)))
                 .findFirst();
         if (reserved.isPresent()) {
             return bind(reserved.get(), claim);
@@ -155,8 +156,8 @@ public final class ClaimBinder extends KeyedController {
             return Result.done();
         }
         Optional<PersistentVolume> best = waits
-                ? VolumeChoice.smallest(claim, reachable(claim, free, node))
-                : VolumeChoice.withFewestModes(claim, reachable(claim, free, node));
+                ? VolumeSelection.smallest(claim, reachable(claim, free, node))
+                : VolumeSelection.withFewestModes(claim, reachable(claim, free, node));
         if (best.isPresent()) {
             return bind(best.get(), claim);
         }

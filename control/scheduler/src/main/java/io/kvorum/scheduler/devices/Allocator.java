@@ -25,33 +25,34 @@ public final class Allocator {
     private static final int MOST_DEVICES = 32;
 
     /** One of the devices that a claim gets. */
-    record Choice(int claim, Wanted wanted, OfferedDevice device) {}
+    record Choice(int claim, RequestedDevices wanted, PublishedDevice device) {}
 
-    private record Request(int claim, List<Wanted> alternatives) {}
+    private record Request(int claim, List<RequestedDevices> alternatives) {}
 
     private final List<ResourceClaim> claims;
     private final Node node;
     private final Map<String, DeviceClass> classes;
     private final DeviceSelectors selectors;
     private final DevicePools pools;
-    private final List<OfferedDevice> offered;
-    private final DeviceUse use;
+    private final List<PublishedDevice> offered;
+    private final DeviceUsage use;
     private final List<Request> requests = new ArrayList<>();
-    private final Map<Wanted, List<OfferedDevice>> matching = new HashMap<>();
+    private final Map<RequestedDevices, List<PublishedDevice>> matching = new HashMap<>();
     private final List<Choice> chosen = new ArrayList<>();
     private int steps;
 
-    private Allocator(List<ResourceClaim> claims, Node node, DeviceOffers offers, Collection<ResourceClaim> allClaims) {
+    private Allocator(
+            List<ResourceClaim> claims, Node node, DeviceInventory offers, Collection<ResourceClaim> allClaims) {
         this.claims = claims;
         this.node = node;
         this.classes = offers.classes();
         this.selectors = offers.selectors().forSearch();
         this.pools = offers.pools();
         this.offered = pools.on(node);
-        this.use = new DeviceUse(pools, allClaims);
+        this.use = new DeviceUsage(pools, allClaims);
         for (int claim = 0; claim < claims.size(); claim++) {
             for (DeviceRequest request : requestsOf(claims.get(claim))) {
-                requests.add(new Request(claim, Wanted.of(request)));
+                requests.add(new Request(claim, RequestedDevices.of(request)));
             }
         }
     }
@@ -64,7 +65,7 @@ public final class Allocator {
      * @throws AllocationFailed if the allocation cannot be computed
      */
     public static Optional<Map<ObjectKey, AllocationResult>> allocate(
-            List<ResourceClaim> claims, Node node, DeviceOffers offers, Collection<ResourceClaim> allClaims) {
+            List<ResourceClaim> claims, Node node, DeviceInventory offers, Collection<ResourceClaim> allClaims) {
         Allocator allocator = new Allocator(claims, node, offers, allClaims);
         return allocator.satisfy(0) ? Optional.of(allocator.results()) : Optional.empty();
     }
@@ -80,8 +81,8 @@ public final class Allocator {
             return true;
         }
         Request request = requests.get(index);
-        for (Wanted wanted : request.alternatives()) {
-            List<OfferedDevice> candidates = matching.computeIfAbsent(wanted, this::match);
+        for (RequestedDevices wanted : request.alternatives()) {
+            List<PublishedDevice> candidates = matching.computeIfAbsent(wanted, this::match);
             int count = wanted.isAll() ? candidates.size() : wanted.count();
             if (count > 0
                     && count <= Math.min(candidates.size(), MOST_DEVICES)
@@ -93,7 +94,7 @@ public final class Allocator {
     }
 
     /** Selects the remaining devices from the candidates at or after the given position, then continues with the next request. */
-    private boolean pick(int index, Wanted wanted, List<OfferedDevice> candidates, int from, int left) {
+    private boolean pick(int index, RequestedDevices wanted, List<PublishedDevice> candidates, int from, int left) {
         if (left == 0) {
             return satisfy(index + 1);
         }
@@ -146,7 +147,7 @@ public final class Allocator {
         if (name == null) {
             throw new AllocationFailed("the claim has an unsupported constraint");
         }
-        OfferedDevice device = choice.device();
+        PublishedDevice device = choice.device();
         var value = device.named(device.device().getAttributes(), name);
         return value.isPresent()
                 && chosen.stream()
@@ -158,7 +159,7 @@ public final class Allocator {
                                 == mustMatch);
     }
 
-    private List<OfferedDevice> match(Wanted wanted) {
+    private List<PublishedDevice> match(RequestedDevices wanted) {
         DeviceClass deviceClass = classes.get(wanted.deviceClass());
         if (deviceClass == null) {
             throw new AllocationFailed(
@@ -176,7 +177,7 @@ public final class Allocator {
                 .toList();
     }
 
-    private static boolean hasCapacity(OfferedDevice offered, Wanted wanted) {
+    private static boolean hasCapacity(PublishedDevice offered, RequestedDevices wanted) {
         Device device = offered.device();
         return wanted.capacity().entrySet().stream()
                 .allMatch(each -> offered.named(device.getCapacity(), each.getKey())
@@ -187,7 +188,7 @@ public final class Allocator {
                         .isPresent());
     }
 
-    private boolean matches(OfferedDevice offered, List<DeviceSelector> all) {
+    private boolean matches(PublishedDevice offered, List<DeviceSelector> all) {
         return all.stream().allMatch(selector -> {
             if (selector.getCel() == null) {
                 throw new AllocationFailed("unsupported device selector");

@@ -31,7 +31,7 @@ public final class DevicePools {
     }
 
     private final List<Pool> pools;
-    private final Map<DeviceId, OfferedDevice> devices = new HashMap<>();
+    private final Map<DeviceId, PublishedDevice> devices = new HashMap<>();
     private final Map<Counter, BigDecimal> counters = new HashMap<>();
 
     private DevicePools(List<Pool> pools) {
@@ -73,9 +73,9 @@ public final class DevicePools {
                         .toList());
     }
 
-    private static List<OfferedDevice> devicesOf(Pool pool, ResourceSliceSpec slice) {
+    private static List<PublishedDevice> devicesOf(Pool pool, ResourceSliceSpec slice) {
         return slice.getDevices().stream()
-                .map(device -> new OfferedDevice(idOf(pool, device), device, slice))
+                .map(device -> new PublishedDevice(idOf(pool, device), device, slice))
                 .toList();
     }
 
@@ -84,7 +84,7 @@ public final class DevicePools {
     }
 
     /** In the order of drivers, pools and slices. */
-    List<OfferedDevice> on(Node node) {
+    List<PublishedDevice> on(Node node) {
         return pools.stream()
                 .filter(Pool::isComplete)
                 .flatMap(pool -> pool.slices().stream().flatMap(slice -> devicesOf(pool, slice).stream()))
@@ -96,7 +96,7 @@ public final class DevicePools {
     Optional<String> unfinished(Node node) {
         return pools.stream()
                 .filter(pool -> !pool.isComplete()
-                        && pool.slices().stream().anyMatch(slice -> OfferedDevice.isReachable(slice, node)))
+                        && pool.slices().stream().anyMatch(slice -> PublishedDevice.isReachable(slice, node)))
                 .map(Pool::name)
                 .findFirst();
     }
@@ -107,7 +107,7 @@ public final class DevicePools {
 
     /** Returns the device's consumption of its pool's counters; empty if it is no longer published. */
     Map<Counter, BigDecimal> consumption(DeviceId id) {
-        OfferedDevice offered = devices.get(id);
+        PublishedDevice offered = devices.get(id);
         Map<Counter, BigDecimal> consumption = new HashMap<>();
         if (offered != null) {
             offered.device()

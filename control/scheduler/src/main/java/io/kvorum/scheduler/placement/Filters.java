@@ -32,7 +32,7 @@ final class Filters {
             VolumeFilters.CLAIM_IN_USE,
             VolumeFilters.DISK_IN_USE,
             VolumeFilters.LIMIT_EXCEEDED,
-            Spread.SKEWED,
+            TopologySpread.SKEWED,
             PodAffinities.ANTI_AFFINITY,
             PodAffinities.EXISTING_ANTI_AFFINITY);
 
@@ -55,7 +55,7 @@ final class Filters {
         this.otherResources = requests.others().keySet().toArray(new String[0]);
         List<Filter> filters = new ArrayList<>();
         VolumeFilters.addTo(filters, pod, cluster);
-        Spread.addTo(filters, pod, cluster);
+        TopologySpread.addTo(filters, pod, cluster);
         affinities.addTo(filters);
         if (!pod.pod().getSpec().getResourceClaims().isEmpty()) {
             filters.add(node -> ResourceClaimFilters.reasonsAgainst(pod, node, cluster));

@@ -34,7 +34,7 @@ final class Scores {
         addRelative(total, -3, untolerated(pod, nodes));
         addRelative(total, 2, nodePreferences(pod, nodes));
         addStretched(total, 2, affinities.preferences(nodes));
-        addUncrowded(total, 2, Spread.crowds(pod, spread, nodes, cluster));
+        addUncrowded(total, 2, TopologySpread.crowds(pod, spread, nodes, cluster));
         return total;
     }
 

@@ -119,7 +119,7 @@ final class VolumeFilters {
             VolumeZones.addTo(filters, volume);
             disks.addAll(NetworkDisks.of(volume));
         }
-        WaitingClaims.addTo(filters, claims, volumes);
+        DelayedBindingFilter.addTo(filters, claims, volumes);
         addDisks(filters, disks, cluster);
         addLimits(filters, claims, volumes);
     }

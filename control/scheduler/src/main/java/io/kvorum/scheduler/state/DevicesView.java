@@ -2,7 +2,7 @@ package io.kvorum.scheduler.state;
 
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.scheduler.devices.DeviceOffers;
+import io.kvorum.scheduler.devices.DeviceInventory;
 import io.kvorum.scheduler.devices.DevicePools;
 import java.util.Map;
 import java.util.Set;
@@ -12,9 +12,9 @@ import java.util.Set;
  *
  * @param promised the claims whose allocation is assumed while it is being written
  */
-public record DevicesView(Map<ObjectKey, ResourceClaim> claims, Set<ObjectKey> promised, DeviceOffers offers) {
+public record DevicesView(Map<ObjectKey, ResourceClaim> claims, Set<ObjectKey> promised, DeviceInventory offers) {
     public static final DevicesView NONE =
-            new DevicesView(Map.of(), Set.of(), new DeviceOffers(DevicePools.NONE, Map.of(), (_, _, _) -> false));
+            new DevicesView(Map.of(), Set.of(), new DeviceInventory(DevicePools.NONE, Map.of(), (_, _, _) -> false));
 
     public DevicesView {
         claims = Map.copyOf(claims);

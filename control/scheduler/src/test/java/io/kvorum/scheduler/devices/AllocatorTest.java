@@ -59,7 +59,7 @@ class AllocatorTest {
 
     private static Optional<AllocationResult> allocate(
             List<ResourceSlice> slices, ResourceClaim claim, ResourceClaim... others) {
-        DeviceOffers offers = new DeviceOffers(
+        DeviceInventory offers = new DeviceInventory(
                 DevicePools.of(slices),
                 Map.of("card", CARDS),
                 (expression, _, device) -> device.getName().startsWith(expression));

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.cgroup;
 
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.linux.HugePages;
-import io.kvorum.kubelet.linux.MachineFacts;
 import java.util.SortedMap;
 
 /**
@@ -11,7 +11,7 @@ import java.util.SortedMap;
  */
 public record NodeCapacity(long cpuMilli, long memoryBytes, long pids, SortedMap<String, Long> hugePageKibibytes) {
     public static NodeCapacity read() {
-        MachineFacts host = new MachineFacts();
+        HostInfo host = new HostInfo();
         return new NodeCapacity(
                 host.processors() * 1000L, host.memoryBytes(), host.largestPid(), HugePages.kibibytes());
     }

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.cgroup;
 
-import io.kvorum.kubelet.config.Reserved;
+import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.linux.CgroupValues;
 import io.kvorum.network.CommandFailed;
@@ -24,7 +24,7 @@ public final class QosCgroups implements AutoCloseable {
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
     private final CgroupManager cgroups;
-    private final Reserved reserved;
+    private final ReservedResources reserved;
     private final Supplier<NodeCapacity> capacity;
     private final Map<String, Long> burstableCpuMilliByPod = new ConcurrentHashMap<>();
     /** Holds one entry, so that a burst of changes causes one update. */
@@ -34,7 +34,7 @@ public final class QosCgroups implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** @param reserved what pods cannot use */
-    public QosCgroups(CgroupManager cgroups, Reserved reserved, Supplier<NodeCapacity> capacity) {
+    public QosCgroups(CgroupManager cgroups, ReservedResources reserved, Supplier<NodeCapacity> capacity) {
         this.cgroups = cgroups;
         this.reserved = reserved;
         this.capacity = capacity;

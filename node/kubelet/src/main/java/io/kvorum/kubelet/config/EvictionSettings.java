@@ -28,22 +28,22 @@ public record EvictionSettings(List<Threshold> thresholds, Duration transition, 
                 .forEach((signal, least) -> least.ifPresent(amount -> thresholds.add(Threshold.hard(signal, amount))));
         settings.get(KubeletOptions.EVICTION_SOFT)
                 .forEach((signal, least) -> least.ifPresent(amount -> thresholds.add(soft(signal, amount, settings))));
-        Map<Signal, Optional<Amount>> reclaim = settings.get(KubeletOptions.EVICTION_MINIMUM_RECLAIM);
+        Map<EvictionSignal, Optional<ThresholdValue>> reclaim = settings.get(KubeletOptions.EVICTION_MINIMUM_RECLAIM);
         thresholds.replaceAll(threshold -> threshold.reclaiming(
-                reclaim.getOrDefault(threshold.signal(), Optional.empty()).orElse(Amount.NONE)));
+                reclaim.getOrDefault(threshold.signal(), Optional.empty()).orElse(ThresholdValue.NONE)));
         return new EvictionSettings(
                 thresholds,
                 settings.get(KubeletOptions.EVICTION_PRESSURE_TRANSITION_PERIOD),
                 settings.get(KubeletOptions.EVICTION_MAX_POD_GRACE_PERIOD));
     }
 
-    private static Threshold soft(Signal signal, Amount least, KubeletSettings settings) {
+    private static Threshold soft(EvictionSignal signal, ThresholdValue least, KubeletSettings settings) {
         Duration grace = settings.get(KubeletOptions.EVICTION_SOFT_GRACE_PERIOD).get(signal);
         if (grace == null) {
             throw settings.invalid(
                     KubeletOptions.EVICTION_SOFT_GRACE_PERIOD,
                     "set for %1$s too, such as %1$s=1m30s".formatted(signal.text()));
         }
-        return new Threshold(signal, least, Amount.NONE, Optional.of(grace));
+        return new Threshold(signal, least, ThresholdValue.NONE, Optional.of(grace));
     }
 }

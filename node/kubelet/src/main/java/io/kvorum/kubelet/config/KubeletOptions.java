@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.config;
 
-import io.kvorum.kubelet.image.ImageRules;
+import io.kvorum.kubelet.image.ImageGcPolicy;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /**
  * Declares every supported kubelet setting. A declaration is enough for the setting to be accepted by {@code --kubelet-arg} and
  * in KubeletConfiguration files, validated at startup, and listed in docs/reference/flags.md. Read the value with
- * {@link NodeAgentConfig.Limits#get}. Thread-safe.
+ * {@link KubeletConfig.Limits#get}. Thread-safe.
  */
 public final class KubeletOptions {
     /** Modified only during class initialization. */
@@ -30,10 +30,10 @@ public final class KubeletOptions {
     public static final KubeletOption<String> CLOUD_PROVIDER = flag("cloud-provider", KubeletType.STRING)
             .help("With --disable-cloud-controller, set to external to wait for an external cloud controller manager");
 
-    static final KubeletOption<Reserved> SYSTEM_RESERVED = flag("system-reserved", KubeletType.RESOURCES)
+    static final KubeletOption<ReservedResources> SYSTEM_RESERVED = flag("system-reserved", KubeletType.RESOURCES)
             .field("systemReserved")
             .help("Resources reserved for the operating system: cpu, memory, ephemeral-storage and pid");
-    static final KubeletOption<Reserved> KUBE_RESERVED = flag("kube-reserved", KubeletType.RESOURCES)
+    static final KubeletOption<ReservedResources> KUBE_RESERVED = flag("kube-reserved", KubeletType.RESOURCES)
             .field("kubeReserved")
             .help("Resources reserved for Kubernetes components, in addition to system-reserved");
     static final KubeletOption<List<String>> ENFORCE_NODE_ALLOCATABLE = flag(
@@ -76,22 +76,22 @@ public final class KubeletOptions {
             .help("Maximum number of log files per container");
 
     /** The disk thresholds are K3s's, which suit small disks better than upstream's 10% and 15%. */
-    static final KubeletOption<Map<Signal, Optional<Amount>>> EVICTION_HARD = flag(
+    static final KubeletOption<Map<EvictionSignal, Optional<ThresholdValue>>> EVICTION_HARD = flag(
                     "eviction-hard", KubeletType.THRESHOLDS)
             .field("evictionHard")
             .defaultValue("memory.available<100Mi,nodefs.available<5%,imagefs.available<5%,"
                     + "nodefs.inodesFree<5%,imagefs.inodesFree<5%,pid.available<5%")
             .help("Thresholds that evict pods immediately. Replaces all defaults; 0% or 100% disables a threshold");
 
-    static final KubeletOption<Map<Signal, Optional<Amount>>> EVICTION_SOFT = flag(
+    static final KubeletOption<Map<EvictionSignal, Optional<ThresholdValue>>> EVICTION_SOFT = flag(
                     "eviction-soft", KubeletType.THRESHOLDS)
             .field("evictionSoft")
             .help("Thresholds that evict pods after a grace period");
-    static final KubeletOption<Map<Signal, Duration>> EVICTION_SOFT_GRACE_PERIOD = flag(
+    static final KubeletOption<Map<EvictionSignal, Duration>> EVICTION_SOFT_GRACE_PERIOD = flag(
                     "eviction-soft-grace-period", KubeletType.SIGNAL_DURATIONS)
             .field("evictionSoftGracePeriod")
             .help("Grace period of each soft threshold; required for every signal in eviction-soft");
-    static final KubeletOption<Map<Signal, Optional<Amount>>> EVICTION_MINIMUM_RECLAIM = flag(
+    static final KubeletOption<Map<EvictionSignal, Optional<ThresholdValue>>> EVICTION_MINIMUM_RECLAIM = flag(
                     "eviction-minimum-reclaim", KubeletType.SIGNAL_AMOUNTS)
             .field("evictionMinimumReclaim")
             .defaultValue("nodefs.available=10%,imagefs.available=10%")
@@ -110,17 +110,17 @@ public final class KubeletOptions {
     static final KubeletOption<Integer> IMAGE_GC_HIGH_THRESHOLD = flag(
                     "image-gc-high-threshold", KubeletType.NON_NEGATIVE_INTEGER)
             .field("imageGCHighThresholdPercent")
-            .defaultValue(ImageRules.usual().highPercent())
+            .defaultValue(ImageGcPolicy.usual().highPercent())
             .help("Disk usage in percent that starts image garbage collection");
     static final KubeletOption<Integer> IMAGE_GC_LOW_THRESHOLD = flag(
                     "image-gc-low-threshold", KubeletType.NON_NEGATIVE_INTEGER)
             .field("imageGCLowThresholdPercent")
-            .defaultValue(ImageRules.usual().lowPercent())
+            .defaultValue(ImageGcPolicy.usual().lowPercent())
             .help("Disk usage in percent that stops image garbage collection; at most image-gc-high-threshold");
     static final KubeletOption<Duration> MINIMUM_IMAGE_TTL_DURATION = flag(
                     "minimum-image-ttl-duration", KubeletType.DURATION)
             .field("imageMinimumGCAge")
-            .defaultValue(ImageRules.usual().minimumAge().toSeconds() + "s")
+            .defaultValue(ImageGcPolicy.usual().minimumAge().toSeconds() + "s")
             .help("Minimum age of an unused image before it is garbage collected");
 
     static final KubeletOption<Duration> SHUTDOWN_GRACE_PERIOD = flag("shutdown-grace-period", KubeletType.DURATION)

@@ -52,15 +52,15 @@ public record KubeletType<T>(String name, String expected, Function<String, T> p
             "integer", "a number, or -1 for no limit", text -> Math.clamp(Long.parseLong(text), 0, MAX_PIDS));
     static final KubeletType<Optional<CgroupDriver>> CGROUP_DRIVER =
             new KubeletType<>("string", "cgroupfs or systemd", KubeletType::cgroupDriver);
-    static final KubeletType<Reserved> RESOURCES = new KubeletType<>(
+    static final KubeletType<ReservedResources> RESOURCES = new KubeletType<>(
             "resource=quantity list",
             "a list such as cpu=500m,memory=512Mi,ephemeral-storage=1Gi",
             KubeletType::reserved);
-    static final KubeletType<Map<Signal, Optional<Amount>>> THRESHOLDS =
+    static final KubeletType<Map<EvictionSignal, Optional<ThresholdValue>>> THRESHOLDS =
             bySignal("<", "amount", "a size or a percentage", KubeletType::amount);
-    static final KubeletType<Map<Signal, Optional<Amount>>> SIGNAL_AMOUNTS =
+    static final KubeletType<Map<EvictionSignal, Optional<ThresholdValue>>> SIGNAL_AMOUNTS =
             bySignal("=", "amount", "a size or a percentage", KubeletType::amount);
-    static final KubeletType<Map<Signal, Duration>> SIGNAL_DURATIONS =
+    static final KubeletType<Map<EvictionSignal, Duration>> SIGNAL_DURATIONS =
             bySignal("=", "duration", "a duration such as 1m", GoDuration::parse);
     static final KubeletType<SortedMap<Integer, Duration>> PRIORITY_PERIODS = new KubeletType<>(
             "list", "a list of priority and shutdownGracePeriodSeconds", KubeletType::priorityPeriods);
@@ -105,8 +105,8 @@ public record KubeletType<T>(String name, String expected, Function<String, T> p
         return driver;
     }
 
-    private static Reserved reserved(String text) {
-        Reserved reserved = Reserved.NOTHING;
+    private static ReservedResources reserved(String text) {
+        ReservedResources reserved = ReservedResources.NOTHING;
         for (String part : text.isEmpty() ? new String[0] : text.split(",")) {
             String[] pair = part.strip().split("=", 2);
             require(pair.length == 2 && RESERVABLE.contains(pair[0]), part);
@@ -118,16 +118,17 @@ public record KubeletType<T>(String name, String expected, Function<String, T> p
     }
 
     /** Returns the type of a comma-separated list such as {@code memory.available<100Mi}. */
-    private static <V> KubeletType<Map<Signal, V>> bySignal(
+    private static <V> KubeletType<Map<EvictionSignal, V>> bySignal(
             String separator, String valueName, String expectedValue, Function<String, V> parser) {
-        String signals = Arrays.stream(Signal.values()).map(Signal::text).collect(Collectors.joining(", "));
+        String signals =
+                Arrays.stream(EvictionSignal.values()).map(EvictionSignal::text).collect(Collectors.joining(", "));
         String expected = "a list of SIGNAL%sVALUE, where SIGNAL is one of %s and VALUE is %s"
                 .formatted(separator, signals, expectedValue);
         return new KubeletType<>("signal" + separator + valueName + " list", expected, text -> {
-            Map<Signal, V> values = new EnumMap<>(Signal.class);
+            Map<EvictionSignal, V> values = new EnumMap<>(EvictionSignal.class);
             for (String part : list(text)) {
                 String[] pair = part.split(separator, 2);
-                Optional<Signal> signal = Signal.of(pair[0].strip());
+                Optional<EvictionSignal> signal = EvictionSignal.of(pair[0].strip());
                 require(pair.length == 2 && signal.isPresent(), part);
                 values.put(signal.orElseThrow(), parser.apply(pair[1].strip()));
             }
@@ -136,13 +137,13 @@ public record KubeletType<T>(String name, String expected, Function<String, T> p
     }
 
     /** Returns empty for 0% and 100%, which disable a threshold, as upstream. */
-    private static Optional<Amount> amount(String text) {
+    private static Optional<ThresholdValue> amount(String text) {
         if (!text.endsWith("%")) {
-            return Optional.of(Amount.of(bytes(text)));
+            return Optional.of(ThresholdValue.of(bytes(text)));
         }
         double percent = Double.parseDouble(text.substring(0, text.length() - 1));
         require(percent >= 0 && percent <= 100, text);
-        return percent == 0 || percent == 100 ? Optional.empty() : Optional.of(Amount.percent(percent));
+        return percent == 0 || percent == 100 ? Optional.empty() : Optional.of(ThresholdValue.percent(percent));
     }
 
     /** Parses a list such as <code>{priority=0,shutdownGracePeriodSeconds=30},{...}</code>. */

@@ -10,12 +10,12 @@ import java.util.Optional;
  * @param reclaim the amount above {@code least} that must be available before the pressure ends
  * @param grace how long a soft threshold may be exceeded before pods are evicted gracefully; empty for a hard threshold
  */
-public record Threshold(Signal signal, Amount least, Amount reclaim, Optional<Duration> grace) {
-    public static Threshold hard(Signal signal, Amount least) {
-        return new Threshold(signal, least, Amount.NONE, Optional.empty());
+public record Threshold(EvictionSignal signal, ThresholdValue least, ThresholdValue reclaim, Optional<Duration> grace) {
+    public static Threshold hard(EvictionSignal signal, ThresholdValue least) {
+        return new Threshold(signal, least, ThresholdValue.NONE, Optional.empty());
     }
 
-    public Threshold reclaiming(Amount more) {
+    public Threshold reclaiming(ThresholdValue more) {
         return new Threshold(signal, least, more, grace);
     }
 }

@@ -82,7 +82,7 @@ public final class Containerd implements AutoCloseable {
     }
 
     private void cleanUpNetworkRecords() {
-        CniRecords records = new CniRecords(CNI_RECORDS);
+        CniStateCleanup records = new CniStateCleanup(CNI_RECORDS);
         records.removeUnreadableResults();
         if (isFirstSinceBoot) {
             records.freeAddresses();
@@ -116,7 +116,7 @@ public final class Containerd implements AutoCloseable {
                 Files.createDirectories(folder);
             }
             programs.linkInto(settings.paths().run(), settings.programs());
-            if (settings.cni().equals(CniFolders.USUAL)) {
+            if (settings.cni().equals(CniDirectories.USUAL)) {
                 settings.cni().provideBasicPlugins(settings.programs().cniPlugins());
             } else {
                 settings.cni().linkPlugins(settings.programs().cniPlugins());

@@ -7,7 +7,7 @@ import io.kvorum.kubelet.registry.RegistryHosts;
 public record ContainerdSettings(
         NodePaths paths,
         ContainerdPrograms programs,
-        CniFolders cni,
+        CniDirectories cni,
         String pauseImage,
         ContainerDefaults defaults,
         HostFeatures host,

@@ -2,7 +2,7 @@ package io.kvorum.kubelet.containerd;
 
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Image;
-import io.kvorum.kubelet.image.ImageMounts;
+import io.kvorum.kubelet.image.RuntimeImageVolumes;
 import io.kvorum.network.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class ImageRepair {
         ctr("snapshots", "list")
                 .lines()
                 .map(line -> line.split("\\s+")[0])
-                .filter(key -> key.startsWith(ImageMounts.KEY))
+                .filter(key -> key.startsWith(RuntimeImageVolumes.KEY))
                 .forEach(view -> ctr("snapshots", "remove", view));
         images.forEach(cri::removeImage);
     }

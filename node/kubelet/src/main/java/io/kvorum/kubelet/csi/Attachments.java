@@ -20,7 +20,7 @@ final class Attachments {
     }
 
     /** Returns the attachment metadata. */
-    Map<String, String> await(DriverVolume volume, String node, Duration longest) throws InterruptedException {
+    Map<String, String> await(CsiVolume volume, String node, Duration longest) throws InterruptedException {
         String name = volume.attachmentName(node);
         long until = System.nanoTime() + longest.toNanos();
         while (true) {
@@ -44,7 +44,7 @@ final class Attachments {
                 .isPresent();
     }
 
-    private static String trouble(DriverVolume volume, String node, Optional<VolumeAttachment> attachment) {
+    private static String trouble(CsiVolume volume, String node, Optional<VolumeAttachment> attachment) {
         String why = attachment
                 .flatMap(each -> Optional.ofNullable(each.getStatus()))
                 .flatMap(status -> Optional.ofNullable(status.getAttachError()))

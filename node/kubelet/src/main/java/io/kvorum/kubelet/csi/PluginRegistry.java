@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Backoff;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.plugin.PluginHandler;
-import io.kvorum.kubelet.plugin.PluginRefused;
+import io.kvorum.kubelet.plugin.PluginRejected;
 import io.kvorum.kubelet.plugin.PluginSocket;
 import io.kvorum.kubelet.plugin.WireMessage;
 import java.io.IOException;
@@ -150,7 +150,7 @@ public final class PluginRegistry implements AutoCloseable {
                     .addKeyValue("type", offer.driver().handler().type())
                     .log("driver registered");
             return new Plugin(plugin.file(), driver, true, 0, Instant.EPOCH);
-        } catch (PluginRefused refused) {
+        } catch (PluginRejected refused) {
             LOG.atError()
                     .addKeyValue("plugin", path)
                     .addKeyValue("why", refused.getMessage())
@@ -181,10 +181,13 @@ public final class PluginRegistry implements AutoCloseable {
         PluginHandler handler = handlers.stream()
                 .filter(each -> each.type().equals(type))
                 .findFirst()
-                .orElseThrow(() -> new PluginRefused("plugin type %s is not supported on this node; supported types: %s"
-                        .formatted(
-                                type,
-                                handlers.stream().map(PluginHandler::type).collect(Collectors.joining(" and ")))));
+                .orElseThrow(() ->
+                        new PluginRejected("plugin type %s is not supported on this node; supported types: %s"
+                                .formatted(
+                                        type,
+                                        handlers.stream()
+                                                .map(PluginHandler::type)
+                                                .collect(Collectors.joining(" and ")))));
         return new Offer(
                 new Driver(handler, plugin.text(2)),
                 plugin.text(3).isEmpty() ? socket.path() : Path.of(plugin.text(3)),

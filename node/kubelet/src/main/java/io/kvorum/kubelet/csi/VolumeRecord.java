@@ -23,13 +23,13 @@ record VolumeRecord(String driver, String handle, String volume, String node, St
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FILE = "vol_data.json";
 
-    /** @throws DamagedRecord if the record is corrupt */
+    /** @throws CorruptVolumeRecord if the record is corrupt */
     static Optional<VolumeRecord> in(Path folder) throws IOException {
         try {
             JsonNode data = JSON.readTree(Files.readString(folder.resolve(FILE)));
             String driver = data.path("driverName").asString("");
             if (driver.isEmpty()) {
-                throw new DamagedRecord(folder.resolve(FILE));
+                throw new CorruptVolumeRecord(folder.resolve(FILE));
             }
             return Optional.of(new VolumeRecord(
                     driver,
@@ -41,7 +41,7 @@ record VolumeRecord(String driver, String handle, String volume, String node, St
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (JacksonException | CharacterCodingException malformed) {
-            throw new DamagedRecord(folder.resolve(FILE));
+            throw new CorruptVolumeRecord(folder.resolve(FILE));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.csi;
 
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.csi.DriverFolders.InPod;
+import io.kvorum.kubelet.csi.CsiPaths.InPod;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -11,10 +11,10 @@ import java.util.TreeSet;
 
 /** The attached volumes that this node's pods use or are about to use, and which must not be detached. Thread-safe. */
 public final class VolumesInUse {
-    private final DriverFolders folders;
+    private final CsiPaths folders;
 
     public VolumesInUse(NodePaths paths) {
-        this.folders = new DriverFolders(paths);
+        this.folders = new CsiPaths(paths);
     }
 
     /** The volume names as in a Node's status. */

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.eviction;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.kvorum.kubelet.config.Signal;
+import io.kvorum.kubelet.config.EvictionSignal;
 import java.math.RoundingMode;
 import java.util.Comparator;
 import java.util.Map;
@@ -19,7 +19,7 @@ record PodUsage(Pod pod, long used, long requested) {
             .thenComparingInt(PodUsage::priority)
             .thenComparing(Comparator.comparingLong(PodUsage::beyondRequest).reversed());
 
-    static PodUsage of(Pod pod, Signal signal, long used) {
+    static PodUsage of(Pod pod, EvictionSignal signal, long used) {
         long whole = requested(pod.getSpec().getResources(), signal.resource());
         long ofContainers = pod.getSpec().getContainers().stream()
                 .mapToLong(container -> requested(container.getResources(), signal.resource()))

@@ -1,12 +1,12 @@
 package io.kvorum.kubelet.eviction;
 
-import io.kvorum.kubelet.config.Signal;
+import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.Threshold;
 import java.util.List;
 import java.util.Set;
 
 /** The node's resource pressure at one moment: its conditions, and the crossed thresholds to act on, most urgent first. */
-public record Pressure(Set<Signal.Condition> conditions, List<Shortage> due) {
+public record Pressure(Set<EvictionSignal.Condition> conditions, List<Shortage> due) {
     public static final Pressure NONE = new Pressure(Set.of(), List.of());
 
     public Pressure {
@@ -16,7 +16,7 @@ public record Pressure(Set<Signal.Condition> conditions, List<Shortage> due) {
 
     /** A crossed threshold and the observed level. */
     public record Shortage(Threshold threshold, Level level) {
-        Signal signal() {
+        EvictionSignal signal() {
             return threshold.signal();
         }
     }

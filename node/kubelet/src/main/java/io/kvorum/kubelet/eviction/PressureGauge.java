@@ -1,10 +1,10 @@
 package io.kvorum.kubelet.eviction;
 
 import io.kvorum.kubelet.config.EvictionSettings;
+import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.config.Signal;
 import io.kvorum.kubelet.eviction.Pressure.Level;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,32 +19,32 @@ public final class PressureGauge {
     private static final Duration INODE_LOOK = Duration.ofMinutes(1);
 
     private final NodePaths paths;
-    private final MachineFacts machine;
+    private final HostInfo machine;
     private final InstantSource clock;
-    private final PressureHistory history;
-    private final Map<Signal, Level> inodes = new EnumMap<>(Signal.class);
+    private final ThresholdEvaluator history;
+    private final Map<EvictionSignal, Level> inodes = new EnumMap<>(EvictionSignal.class);
     private Instant inodesRead = Instant.MIN;
 
-    public PressureGauge(EvictionSettings settings, NodePaths paths, MachineFacts machine, InstantSource clock) {
+    public PressureGauge(EvictionSettings settings, NodePaths paths, HostInfo machine, InstantSource clock) {
         this.paths = paths;
         this.machine = machine;
         this.clock = clock;
-        this.history = new PressureHistory(settings);
+        this.history = new ThresholdEvaluator(settings);
     }
 
     public synchronized Pressure look() {
         Instant now = clock.instant();
-        Map<Signal, Level> levels = new EnumMap<>(Signal.class);
-        levels.put(Signal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
-        levels.put(Signal.PIDS, new Level(machine.largestPid() - machine.processes(), machine.largestPid()));
+        Map<EvictionSignal, Level> levels = new EnumMap<>(EvictionSignal.class);
+        levels.put(EvictionSignal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
+        levels.put(EvictionSignal.PIDS, new Level(machine.largestPid() - machine.processes(), machine.largestPid()));
         // The data directory may be on a separate disk, and etcd fails when that is full.
-        levels.put(Signal.NODE_DISK, disk(paths.kubelet()).scarcer(disk(paths.agent())));
-        levels.put(Signal.IMAGE_DISK, disk(paths.containerdRoot()));
+        levels.put(EvictionSignal.NODE_DISK, disk(paths.kubelet()).scarcer(disk(paths.agent())));
+        levels.put(EvictionSignal.IMAGE_DISK, disk(paths.containerdRoot()));
         if (!now.isBefore(inodesRead.plus(INODE_LOOK))) {
             inodesRead = now;
             List<Level> free = Inodes.of(List.of(paths.kubelet(), paths.agent(), paths.containerdRoot()));
-            inodes.put(Signal.NODE_INODES, free.get(0).scarcer(free.get(1)));
-            inodes.put(Signal.IMAGE_INODES, free.get(2));
+            inodes.put(EvictionSignal.NODE_INODES, free.get(0).scarcer(free.get(1)));
+            inodes.put(EvictionSignal.IMAGE_INODES, free.get(2));
         }
         levels.putAll(inodes);
         return history.judge(levels, now);

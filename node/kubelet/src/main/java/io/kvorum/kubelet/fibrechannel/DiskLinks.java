@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.fibrechannel;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -46,7 +46,7 @@ final class DiskLinks {
             found.add(identified.resolve(JOINED + name.substring(IDENTIFIED.length())));
         } else {
             Path ways = links.resolve("by-path");
-            Folders.names(ways).stream()
+            Directories.names(ways).stream()
                     .filter(way -> way.endsWith("-" + name))
                     .forEach(way -> found.add(ways.resolve(way)));
         }
@@ -68,7 +68,7 @@ final class DiskLinks {
 
     /** Rescans the SCSI hosts for new disks. Their udev links appear shortly afterwards. */
     void scan() throws IOException {
-        for (String host : Folders.names(hosts)) {
+        for (String host : Directories.names(hosts)) {
             try {
                 // All channels, targets and LUNs.
                 Files.writeString(hosts.resolve(host).resolve("scan"), "- - -", StandardOpenOption.WRITE);

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.fibrechannel;
 
 import io.kvorum.client.DriverVolumeNames;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,23 +32,23 @@ public final class FibreChannelDisksInUse {
     }
 
     List<String> names(String podUid) throws IOException {
-        return Folders.names(of(podUid));
+        return Directories.names(of(podUid));
     }
 
     boolean hasOther(String podUid, String name) throws IOException {
-        return Folders.names(paths.pods()).stream()
+        return Directories.names(paths.pods()).stream()
                 .anyMatch(pod -> !pod.equals(podUid) && Files.exists(of(pod).resolve(name)));
     }
 
     void remove(String podUid, String name) throws IOException {
-        Folders.delete(of(podUid).resolve(name));
+        Directories.delete(of(podUid).resolve(name));
     }
 
     /** The disk names as in a Node's status. No other node may mount them. */
     public List<String> names() {
         SortedSet<String> disks = new TreeSet<>();
         try {
-            for (String pod : Folders.names(paths.pods())) {
+            for (String pod : Directories.names(paths.pods())) {
                 names(pod).forEach(name -> disks.add(DriverVolumeNames.fibreChannel(name)));
             }
         } catch (IOException failure) {

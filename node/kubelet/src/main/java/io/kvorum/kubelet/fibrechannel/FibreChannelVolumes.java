@@ -3,7 +3,7 @@ package io.kvorum.kubelet.fibrechannel;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.disk.DiskFailed;
-import io.kvorum.kubelet.disk.DiskTurns;
+import io.kvorum.kubelet.disk.DiskLock;
 import io.kvorum.kubelet.disk.Disks;
 import io.kvorum.kubelet.linux.Mounts;
 import java.io.IOException;
@@ -31,7 +31,7 @@ public final class FibreChannelVolumes {
     private final Duration patience;
 
     private final FibreChannelDisksInUse inUse;
-    private final DiskTurns turns = new DiskTurns();
+    private final DiskLock turns = new DiskLock();
 
     public FibreChannelVolumes(NodePaths paths, Mounts mounts) {
         this(paths, mounts, new DiskLinks(Path.of("/dev/disk"), Path.of("/sys/class")), new Disks(), PATIENCE);

@@ -94,7 +94,7 @@ public final class ImagePulls {
     }
 
     /** Never blocks on a registry; {@code whenDone} is called from the pull's thread. */
-    public ImageAnswer require(Pod pod, Container container, PullListener whenDone) {
+    public ImagePullResult require(Pod pod, Container container, PullListener whenDone) {
         String image = container.getImage();
         Request request = new Request(pod.getMetadata().getUid(), container.getName(), image);
         Pull standing = pulls.get(request);
@@ -102,10 +102,10 @@ public final class ImagePulls {
             return begin(pod, container, request, whenDone, 0);
         }
         return switch (standing) {
-            case Pull.Running _ -> new ImageAnswer.Underway();
+            case Pull.Running _ -> new ImagePullResult.Underway();
             case Pull.Done done -> {
                 pulls.remove(request);
-                yield new ImageAnswer.Ready(done.how());
+                yield new ImagePullResult.Ready(done.how());
             }
             case Pull.Failed failed when clock.instant().isBefore(failed.retryAt()) -> answer(request, failed);
             case Pull.Failed failed -> begin(pod, container, request, whenDone, failed.failures());
@@ -119,21 +119,21 @@ public final class ImagePulls {
         void ended();
     }
 
-    private ImageAnswer answer(Request request, Pull.Failed failed) {
+    private ImagePullResult answer(Request request, Pull.Failed failed) {
         if (!failed.told()) {
             pulls.put(request, new Pull.Failed(failed.message(), failed.failures(), failed.retryAt(), true));
-            return new ImageAnswer.Missing(
+            return new ImagePullResult.Missing(
                     "ErrImagePull", failed.message(), clock.instant().plusSeconds(2));
         }
-        return new ImageAnswer.Missing(
+        return new ImagePullResult.Missing(
                 "ImagePullBackOff",
                 "Back-off pulling image \"%s\": ErrImagePull: %s".formatted(request.image(), failed.message()),
                 failed.retryAt());
     }
 
-    private ImageAnswer begin(Pod pod, Container container, Request request, PullListener whenDone, int failures) {
+    private ImagePullResult begin(Pod pod, Container container, Request request, PullListener whenDone, int failures) {
         if (!ImageName.isValid(request.image())) {
-            return new ImageAnswer.Missing(
+            return new ImagePullResult.Missing(
                     "InvalidImageName",
                     "Failed to apply default image tag \"%1$s\": couldn't parse image name \"%1$s\": %2$s"
                             .formatted(request.image(), ImageName.problem(request.image())),
@@ -142,11 +142,11 @@ public final class ImagePulls {
         Optional<Image> present = cri.imageStatus(request.image());
         String policy = policyOf(container);
         if (present.isPresent() && !policy.equals("Always") && mayUse(pod, request.image(), present.get())) {
-            return new ImageAnswer.Ready(
+            return new ImagePullResult.Ready(
                     "Container image \"%s\" already present on machine".formatted(request.image()));
         }
         if (policy.equals("Never")) {
-            return new ImageAnswer.Missing(
+            return new ImagePullResult.Missing(
                     "ErrImageNeverPull",
                     "Container image \"%s\" is not present with pull policy of Never".formatted(request.image()),
                     clock.instant().plus(FIRST_BACKOFF));
@@ -157,7 +157,7 @@ public final class ImagePulls {
             pulls.put(request, pull(pod, request.image(), present, failures));
             whenDone.ended();
         });
-        return new ImageAnswer.Underway();
+        return new ImagePullResult.Underway();
     }
 
     private boolean mayUse(Pod pod, String name, Image image) {

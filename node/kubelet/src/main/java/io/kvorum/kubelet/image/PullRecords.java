@@ -2,7 +2,7 @@ package io.kvorum.kubelet.image;
 
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.files.AtomicFile;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -132,7 +132,7 @@ final class PullRecords {
 
     private List<String> names() {
         try {
-            return Files.isDirectory(directory) ? Folders.names(directory) : List.of();
+            return Files.isDirectory(directory) ? Directories.names(directory) : List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

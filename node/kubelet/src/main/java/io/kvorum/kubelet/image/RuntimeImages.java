@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Image;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class RuntimeImages implements StoredImages {
     private final Path folder;
     private final Supplier<Set<String>> kept;
     private final Supplier<List<Pod>> pods;
-    private final MachineFacts machine = new MachineFacts();
+    private final HostInfo machine = new HostInfo();
 
     /**
      * @param folder the runtime's image directory

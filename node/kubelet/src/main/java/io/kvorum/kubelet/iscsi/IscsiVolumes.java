@@ -2,7 +2,7 @@ package io.kvorum.kubelet.iscsi;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.kubelet.desired.SetupFailed;
-import io.kvorum.kubelet.disk.DiskTurns;
+import io.kvorum.kubelet.disk.DiskLock;
 import io.kvorum.kubelet.disk.Disks;
 import io.kvorum.kubelet.linux.Mounts;
 import io.kvorum.model.Sha256;
@@ -33,7 +33,7 @@ public final class IscsiVolumes {
     private final Duration patience;
 
     /** Locks logins and logouts, and each disk. */
-    private final DiskTurns turns = new DiskTurns();
+    private final DiskLock turns = new DiskLock();
 
     /** How many pods are about to mount a disk, by its {@link #name}. */
     private final Map<String, Integer> mounting = new ConcurrentHashMap<>();

@@ -11,9 +11,9 @@ public final class BlockDevices {
 
     /** Returns true if the kernel still uses the device, for example for a file system after its last unmount. */
     public static boolean isHeld(Path device) {
-        int result = Descriptors.tryOpen(device, O_EXCL);
+        int result = FileDescriptors.tryOpen(device, O_EXCL);
         if (result >= 0) {
-            Descriptors.close(result);
+            FileDescriptors.close(result);
         }
         return result == -EBUSY;
     }

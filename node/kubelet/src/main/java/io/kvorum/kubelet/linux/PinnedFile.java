@@ -24,12 +24,13 @@ public final class PinnedFile implements AutoCloseable {
 
     /** Follows symbolic links, so use it only for paths that only this process and the administrator can write. */
     public static PinnedFile of(Path trusted) throws IOException {
-        return new PinnedFile(Descriptors.open(trusted, Descriptors.O_PATH));
+        return new PinnedFile(FileDescriptors.open(trusted, FileDescriptors.O_PATH));
     }
 
     /** The entry with this name, without following a symbolic link. */
     public PinnedFile child(Path name) throws IOException {
-        return new PinnedFile(Descriptors.open(path().resolve(name), Descriptors.O_PATH | Descriptors.O_NOFOLLOW));
+        return new PinnedFile(
+                FileDescriptors.open(path().resolve(name), FileDescriptors.O_PATH | FileDescriptors.O_NOFOLLOW));
     }
 
     /** Valid for file operations, {@code mount} and child names while this is open. */
@@ -56,6 +57,6 @@ public final class PinnedFile implements AutoCloseable {
 
     @Override
     public void close() {
-        Descriptors.close(descriptor);
+        FileDescriptors.close(descriptor);
     }
 }

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.linux;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -112,7 +112,7 @@ public final class ProjectQuota {
     /** Synchronized so that two directories never get the same project ID. */
     private static synchronized boolean limit(Opened opened, Path folder, long bytes) throws IOException {
         Optional<Integer> known = opened.ownProject();
-        if (known.isEmpty() && (opened.project() != 0 || !Folders.isEmpty(folder))) {
+        if (known.isEmpty() && (opened.project() != 0 || !Directories.isEmpty(folder))) {
             return false;
         }
         int project = known.isPresent() ? known.get() : opened.freeProject();
@@ -147,7 +147,7 @@ public final class ProjectQuota {
 
         Opened(Path folder) throws IOException {
             this.folder = folder;
-            this.descriptor = Descriptors.open(folder, Descriptors.O_NOFOLLOW);
+            this.descriptor = FileDescriptors.open(folder, FileDescriptors.O_NOFOLLOW);
         }
 
         boolean areLimitsKept() {
@@ -245,7 +245,7 @@ public final class ProjectQuota {
 
         @Override
         public void close() {
-            Descriptors.close(descriptor);
+            FileDescriptors.close(descriptor);
             arena.close();
         }
     }

@@ -39,7 +39,7 @@ public final class ImageMirror implements AutoCloseable {
     /** Layers are compressed already. */
     private static final int NEVER = Integer.MAX_VALUE;
 
-    private final OtherNodes others;
+    private final PeerMirrors others;
     private final HttpsServer door;
 
     /**
@@ -52,7 +52,7 @@ public final class ImageMirror implements AutoCloseable {
      */
     public record NodeIdentity(String address, Tls door, SSLContext identity, String serverAuthorities) {}
 
-    private ImageMirror(OtherNodes others, HttpsServer door) {
+    private ImageMirror(PeerMirrors others, HttpsServer door) {
         this.others = others;
         this.door = door;
     }
@@ -74,7 +74,7 @@ public final class ImageMirror implements AutoCloseable {
             LOG.atInfo().log("the embedded registry shares no images: registries.yaml lists no mirrors");
             return Optional.empty();
         }
-        var peers = new OtherNodes(() -> others(nodes.get(), self.address()), PORT, self.identity());
+        var peers = new PeerMirrors(() -> others(nodes.get(), self.address()), PORT, self.identity());
         var config = new HttpConfig(
                 List.of(new InetSocketAddress(self.address(), PORT), new InetSocketAddress("127.0.0.1", PORT)),
                 NO_BODY_BYTES,

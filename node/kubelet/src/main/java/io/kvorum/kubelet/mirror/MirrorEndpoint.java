@@ -36,10 +36,10 @@ final class MirrorEndpoint implements Endpoint {
 
     private final Predicate<String> isShared;
     private final ImageContent content;
-    private final OtherNodes others;
+    private final PeerMirrors others;
 
     /** @param isShared tests whether nodes share the images of a registry */
-    MirrorEndpoint(Predicate<String> isShared, ImageContent content, OtherNodes others) {
+    MirrorEndpoint(Predicate<String> isShared, ImageContent content, PeerMirrors others) {
         this.isShared = isShared;
         this.content = content;
         this.others = others;

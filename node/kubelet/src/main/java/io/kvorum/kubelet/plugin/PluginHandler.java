@@ -13,7 +13,7 @@ public interface PluginHandler {
      *
      * @param endpoint the socket of the plugin itself
      * @param versions the protocol versions that it supports
-     * @throws PluginRefused if a retry cannot succeed
+     * @throws PluginRejected if a retry cannot succeed
      */
     void add(String name, Path endpoint, List<String> versions);
 

@@ -4,14 +4,14 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
-import io.kvorum.cri.ServiceSocket;
+import io.kvorum.cri.UnixGrpcServer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** Serves one plugin gRPC service on a Unix socket, which it recreates at start and deletes on close. */
 public final class PluginServer implements AutoCloseable {
-    private final ServiceSocket socket;
+    private final UnixGrpcServer socket;
 
     /** @param calls the handlers by method name; an exception becomes an error response */
     public PluginServer(Path socket, String service, Map<String, UnaryOperator<WireMessage>> calls) {
@@ -19,7 +19,7 @@ public final class PluginServer implements AutoCloseable {
     }
 
     public PluginServer(Path socket, ServerServiceDefinition service) {
-        this.socket = new ServiceSocket(socket, service);
+        this.socket = new UnixGrpcServer(socket, service);
     }
 
     private static ServerServiceDefinition definition(String service, Map<String, UnaryOperator<WireMessage>> calls) {

@@ -4,7 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.kvorum.cri.RuntimeSocket;
+import io.kvorum.cri.RuntimeChannel;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +52,7 @@ public record PluginSocket(Path path, String owner) {
 
     /** @throws PluginFailed if the plugin returns an error, is unreachable, or times out */
     public WireMessage call(String service, String name, WireMessage request, Duration deadline) {
-        try (RuntimeSocket socket = new RuntimeSocket(path)) {
+        try (RuntimeChannel socket = new RuntimeChannel(path)) {
             return ClientCalls.blockingUnaryCall(
                     socket,
                     method(service, name),
@@ -69,7 +69,7 @@ public record PluginSocket(Path path, String owner) {
      * @throws PluginFailed if the call fails
      */
     public void follow(String service, String name, Consumer<WireMessage> answers) {
-        try (RuntimeSocket socket = new RuntimeSocket(path)) {
+        try (RuntimeChannel socket = new RuntimeChannel(path)) {
             ClientCalls.blockingServerStreamingCall(
                             socket, stream(service, name), CallOptions.DEFAULT, WireMessage.EMPTY)
                     .forEachRemaining(answers);

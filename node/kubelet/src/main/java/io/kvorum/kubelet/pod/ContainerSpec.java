@@ -87,7 +87,7 @@ final class ContainerSpec {
                 .addAllDevices(given.devices())
                 .putAllLabels(PodLabels.of(ref))
                 .putLabels(PodLabels.CONTAINER_NAME, container.getName())
-                .putAnnotations(PodLabels.DEFINITION, ContainerDefinition.of(container))
+                .putAnnotations(PodLabels.DEFINITION, ContainerHash.of(container))
                 .putAnnotations(PodLabels.RESTARTS, Integer.toString(given.attempt()))
                 .putAnnotations(PodLabels.MESSAGE_PATH, messagePath())
                 .putAnnotations(

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodDNSConfig;
 import io.fabric8.kubernetes.api.model.PodDNSConfigOption;
 import io.kvorum.cri.runtime.DNSConfig;
-import io.kvorum.kubelet.config.NodeAgentConfig;
+import io.kvorum.kubelet.config.KubeletConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.Optional;
 record DnsSettings(List<String> servers, List<String> searches, List<String> options) {
     private static final int MOST_SERVERS = 3;
 
-    static DnsSettings of(Pod pod, NodeAgentConfig.Network network, DnsSettings machine) {
+    static DnsSettings of(Pod pod, KubeletConfig.Network network, DnsSettings machine) {
         boolean hostNetwork = Boolean.TRUE.equals(pod.getSpec().getHostNetwork());
         String policy = Optional.ofNullable(pod.getSpec().getDnsPolicy()).orElse("ClusterFirst");
         boolean clusterFirst =

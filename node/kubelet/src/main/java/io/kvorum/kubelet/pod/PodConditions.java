@@ -53,11 +53,11 @@ public final class PodConditions {
     }
 
     /** @param status the new status, complete but for its conditions */
-    List<PodCondition> of(PodStatus status, List<String> unfinishedInits, Optional<PodStatusView.Ending> ending) {
+    List<PodCondition> of(PodStatus status, List<String> unfinishedInits, Optional<PodStatusGenerator.Ending> ending) {
         boolean isOver = PodPhase.isOver(status);
         List<PodCondition> conditions = new ArrayList<>(isOver ? List.of() : resizing());
         ending.filter(_ -> isOver)
-                .flatMap(PodStatusView.Ending::disruption)
+                .flatMap(PodStatusGenerator.Ending::disruption)
                 .ifPresent(message -> conditions.add(condition(DISRUPTION, true, BY_KUBELET, message)));
         conditions.add(condition(
                 "PodReadyToStartContainers",
@@ -162,7 +162,7 @@ public final class PodConditions {
         condition.setReason(reason);
         condition.setMessage(message);
         condition.setObservedGeneration(pod.getMetadata().getGeneration());
-        condition.setLastTransitionTime(ContainerStatusView.text(situation.now()));
+        condition.setLastTransitionTime(ContainerStatusGenerator.text(situation.now()));
         return condition;
     }
 

@@ -21,14 +21,14 @@ final class PodHooks {
     private static final Logger LOG = LoggerFactory.getLogger(PodHooks.class);
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(2);
 
-    private final PodEnvironment environment;
+    private final PodWorkerContext environment;
     private final Checks checks;
-    private final NoteSender news;
+    private final ContainerRecordUpdater news;
 
     /** By container ID, so that a hook runs once even if its container is stopped again with a shorter grace period. */
     private final Map<String, Thread> preStopHooks = new HashMap<>();
 
-    PodHooks(PodEnvironment environment, Checks checks, NoteSender news) {
+    PodHooks(PodWorkerContext environment, Checks checks, ContainerRecordUpdater news) {
         this.environment = environment;
         this.checks = checks;
         this.news = news;
@@ -50,7 +50,7 @@ final class PodHooks {
                 });
             } else {
                 environment.events().warning(pod, Optional.of(name), "FailedPostStartHook", "PostStartHook failed");
-                ContainerNote.Failure failure = new ContainerNote.Failure("FailedPostStartHook", Optional.empty());
+                ContainerRecord.Failure failure = new ContainerRecord.Failure("FailedPostStartHook", Optional.empty());
                 news.about(subject.containerId(), name, old -> old.withFailure(failure));
             }
         });

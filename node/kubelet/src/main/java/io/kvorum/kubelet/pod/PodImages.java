@@ -2,7 +2,7 @@ package io.kvorum.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.kubelet.image.ImageAnswer;
+import io.kvorum.kubelet.image.ImagePullResult;
 import io.kvorum.kubelet.image.ImagePulls;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,9 +15,9 @@ import java.util.Optional;
  * thread.
  */
 final class PodImages {
-    private final PodEnvironment environment;
-    private final NoteSender note;
-    private final NoteSender sender;
+    private final PodWorkerContext environment;
+    private final ContainerRecordUpdater note;
+    private final ContainerRecordUpdater sender;
     /** The last image of each container, by name. */
     private final Map<String, String> images = new HashMap<>();
 
@@ -25,7 +25,7 @@ final class PodImages {
      * @param note changes a container's note from the pod's thread
      * @param sender changes it from another thread
      */
-    PodImages(PodEnvironment environment, NoteSender note, NoteSender sender) {
+    PodImages(PodWorkerContext environment, ContainerRecordUpdater note, ContainerRecordUpdater sender) {
         this.environment = environment;
         this.note = note;
         this.sender = sender;
@@ -36,7 +36,7 @@ final class PodImages {
         for (Container container : PodPhase.containersAndInits(pod)) {
             String before = images.put(container.getName(), container.getImage());
             if (before != null && !before.equals(container.getImage())) {
-                note.send(container.getName(), ContainerNote::withoutBackoff);
+                note.send(container.getName(), ContainerRecord::withoutBackoff);
             }
         }
     }
@@ -45,27 +45,27 @@ final class PodImages {
     boolean isReady(Pod pod, Container container) {
         String name = container.getName();
         return switch (environment.images().require(pod, container, listener(pod, name))) {
-            case ImageAnswer.Ready ready -> {
+            case ImagePullResult.Ready ready -> {
                 environment.events().normal(pod, Optional.of(name), "Pulled", ready.how());
                 yield true;
             }
-            case ImageAnswer.Underway _ -> {
+            case ImagePullResult.Underway _ -> {
                 Instant until = environment.clock().instant().plus(Duration.ofMinutes(30));
                 note.send(name, old -> old.notBefore(until));
                 yield false;
             }
-            case ImageAnswer.Missing missing -> {
+            case ImagePullResult.Missing missing -> {
                 missing.told(container.getImage()).forEach(told -> recordEvent(pod, name, told));
                 note.send(
                         name,
                         old -> old.waitingFor(
-                                new ContainerNote.Waiting(missing.reason(), missing.message()), missing.retryAt()));
+                                new ContainerRecord.Waiting(missing.reason(), missing.message()), missing.retryAt()));
                 yield false;
             }
         };
     }
 
-    private void recordEvent(Pod pod, String container, ImageAnswer.Told told) {
+    private void recordEvent(Pod pod, String container, ImagePullResult.Told told) {
         if (told.warning()) {
             environment.events().warning(pod, Optional.of(container), told.reason(), told.message());
         } else {

@@ -73,7 +73,7 @@ enum PodPhase {
         if (!hasBegun(situation)) {
             return initFailed(situation) ? FAILED : PENDING;
         }
-        boolean isDeleted = situation.intent() instanceof Intent.Delete;
+        boolean isDeleted = situation.intent() instanceof DesiredState.Delete;
         int running = 0;
         int waiting = 0;
         int failed = 0;

@@ -24,17 +24,17 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
     record Situation(
             Pod pod,
             PodObservation observed,
-            Map<String, ContainerNote> notes,
+            Map<String, ContainerRecord> notes,
             ResizeState resize,
-            Intent intent,
+            DesiredState intent,
             Instant now) {
-        ContainerNote note(String name) {
-            return notes.getOrDefault(name, ContainerNote.EMPTY);
+        ContainerRecord note(String name) {
+            return notes.getOrDefault(name, ContainerRecord.EMPTY);
         }
 
         /** Returns true if an exited container is restarted. */
         boolean restarts(Container container, ObservedContainer ended) {
-            ContainerNote note = note(container.getName());
+            ContainerRecord note = note(container.getName());
             return note.isReplaced(ended)
                     || (note.hasFailedProbe(ended) && RestartRules.restartsAfterFailedProbe(pod, container))
                     || RestartRules.restarts(pod, container, ended);
@@ -42,28 +42,28 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
 
         /** A container counts as running only after its postStart hook has returned. */
         boolean isCreating(ObservedContainer container) {
-            ContainerNote note = note(container.name());
+            ContainerRecord note = note(container.name());
             return container.state() == ObservedContainer.State.CREATED
-                    || (note.isBeginning(container) && intent instanceof Intent.Run);
+                    || (note.isBeginning(container) && intent instanceof DesiredState.Run);
         }
 
         /** True if no container will be started any more. */
         boolean isEnding() {
-            return !(intent instanceof Intent.Run) || PodPhase.of(this).isFinal();
+            return !(intent instanceof DesiredState.Run) || PodPhase.of(this).isFinal();
         }
     }
 
     static PodPlan of(Situation situation) {
         Planning planning = new Planning(situation);
         switch (situation.intent()) {
-            case Intent.Run _ -> planning.run();
-            case Intent.Finish finish -> planning.end(finish.grace(), finish.since());
-            case Intent.Evict evict -> {
+            case DesiredState.Run _ -> planning.run();
+            case DesiredState.Finish finish -> planning.end(finish.grace(), finish.since());
+            case DesiredState.Evict evict -> {
                 if (planning.end(evict.grace(), evict.since()) && PodPhase.isEndKnownToApi(situation.pod())) {
                     planning.clear();
                 }
             }
-            case Intent.Delete delete -> {
+            case DesiredState.Delete delete -> {
                 if (planning.end(delete.grace(), delete.since())) {
                     planning.vanish();
                 }
@@ -94,7 +94,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
                 end(graceOf(pod), situation.now());
                 return;
             }
-            PodIntent.activeDeadline(pod).ifPresent(this::wake);
+            DesiredStateTracker.activeDeadline(pod).ifPresent(this::wake);
             Optional<ObservedSandbox> sandbox = observed.currentSandbox();
             if (sandbox.isEmpty()) {
                 runInNewSandbox();
@@ -210,11 +210,11 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         }
 
         private void restartIfUnfit(Container container, ObservedContainer there) {
-            Optional<ContainerNote.Failure> failure =
+            Optional<ContainerRecord.Failure> failure =
                     situation.note(container.getName()).failureOf(there);
             boolean isInit = pod.getSpec().getInitContainers().contains(container);
             boolean runsOnce = isInit && !PodPhase.isSidecar(container);
-            if (!runsOnce && !there.definition().equals(ContainerDefinition.of(container))) {
+            if (!runsOnce && !there.definition().equals(ContainerHash.of(container))) {
                 String why = isInit
                         ? "Init container %s definition changed"
                         : "Container %s definition changed, will be restarted";
@@ -231,7 +231,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             }
         }
 
-        private String killMessage(Container container, ObservedContainer there, ContainerNote.Failure failure) {
+        private String killMessage(Container container, ObservedContainer there, ContainerRecord.Failure failure) {
             if (!situation.note(container.getName()).hasFailedProbe(there)) {
                 return failure.message();
             }

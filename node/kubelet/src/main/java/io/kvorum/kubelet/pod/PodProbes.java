@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs the probes of one pod's running containers and stores the results in {@link ContainerNote}s. Used only by the pod worker's
+ * Runs the probes of one pod's running containers and stores the results in {@link ContainerRecord}s. Used only by the pod worker's
  * thread.
  */
 final class PodProbes {
@@ -19,10 +19,10 @@ final class PodProbes {
     private final PodEvents events;
     private final ProbeResults results;
     private final Checks checks;
-    private final NoteSender news;
+    private final ContainerRecordUpdater news;
     private final Map<String, ContainerProbes> byContainerId = new HashMap<>();
 
-    PodProbes(PodRef ref, PodEnvironment environment, Checks checks, NoteSender news) {
+    PodProbes(PodRef ref, PodWorkerContext environment, Checks checks, ContainerRecordUpdater news) {
         this.ref = ref;
         this.events = environment.events();
         this.results = environment.probeResults();
@@ -88,7 +88,7 @@ final class PodProbes {
         @Override
         public void failed(String kind, Optional<Duration> grace) {
             String message = "Container %s failed %s probe".formatted(name, kind);
-            news.about(id, name, old -> old.withFailure(new ContainerNote.Failure(message, grace)));
+            news.about(id, name, old -> old.withFailure(new ContainerRecord.Failure(message, grace)));
         }
 
         @Override

@@ -40,25 +40,25 @@ public final class PodWorkers implements AutoCloseable {
     private static final int RELISTS_PER_CLEANING = 6;
     private static final List<Integer> ECHO_MILLIS = List.of(30, 100, 400, 1500);
 
-    private record Worker(PodLife life, Thread thread) {}
+    private record Worker(PodWorker life, Thread thread) {}
 
-    private final PodEnvironment environment;
-    private final RuntimeView runtime;
+    private final PodWorkerContext environment;
+    private final RuntimeObserver runtime;
     private final StatusPublisher publisher;
     private final NodeAllocations allocations;
-    private final Leftovers leftovers;
+    private final OrphanedPods leftovers;
     private final Map<String, Worker> workers = new ConcurrentHashMap<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean complete;
     private volatile boolean isShuttingDown;
 
-    public PodWorkers(PodEnvironment environment, PodStatusSink sink) {
+    public PodWorkers(PodWorkerContext environment, PodStatusSink sink) {
         this.environment = environment;
-        this.runtime = new RuntimeView(environment.cri());
+        this.runtime = new RuntimeObserver(environment.cri());
         this.publisher = new StatusPublisher(sink);
         this.allocations = new NodeAllocations(environment.allocatableCpuMilli(), environment.allocatableMemoryBytes());
-        this.leftovers = new Leftovers(environment.claimedDevices(), environment.volumes(), environment.cgroups());
+        this.leftovers = new OrphanedPods(environment.claimedDevices(), environment.volumes(), environment.cgroups());
     }
 
     /** Starts following the runtime's events. */
@@ -74,7 +74,7 @@ public final class PodWorkers implements AutoCloseable {
                 worker.life().desire(pod);
                 return worker;
             }
-            return isShuttingDown ? null : begin(new PodLife(environment, pod, runtime, publisher, nodePods()), pod);
+            return isShuttingDown ? null : begin(new PodWorker(environment, pod, runtime, publisher, nodePods()), pod);
         });
     }
 
@@ -94,12 +94,12 @@ public final class PodWorkers implements AutoCloseable {
     /** Stops all pods in priority order, starts no more, and reports their status if the API is reachable. */
     public void shutDown(ShutdownSettings settings) throws InterruptedException {
         isShuttingDown = true;
-        Map<String, PodLife> lives = new TreeMap<>();
+        Map<String, PodWorker> lives = new TreeMap<>();
         workers.forEach((uid, worker) -> lives.put(uid, worker.life()));
         PodShutdown.Stopper stopper = (pod, grace, failsPod) ->
                 requireNonNull(lives.get(pod.getMetadata().getUid())).shutDown(grace, failsPod);
         new PodShutdown(new ShutdownOrder(settings), stopper)
-                .run(lives.values().stream().map(PodLife::pod).toList());
+                .run(lives.values().stream().map(PodWorker::pod).toList());
         stopRemainingSandboxes();
         publisher.flush(LAST_STATUS_LIMIT);
     }
@@ -127,8 +127,8 @@ public final class PodWorkers implements AutoCloseable {
         workers.values().forEach(worker -> worker.life().poke());
     }
 
-    private AdmissionGate.NodePods nodePods() {
-        return new AdmissionGate.NodePods(
+    private PodAdmitter.NodePods nodePods() {
+        return new PodAdmitter.NodePods(
                 allocations,
                 () -> workers.values().stream()
                         .map(worker -> worker.life().pod())
@@ -137,7 +137,7 @@ public final class PodWorkers implements AutoCloseable {
                         .ifPresent(worker -> worker.life().preempt()));
     }
 
-    private Worker begin(PodLife life, Pod pod) {
+    private Worker begin(PodWorker life, Pod pod) {
         PodRef ref = PodRef.of(pod);
         Thread thread = threadFor(pod)
                 .name("pod-" + ref.namespace() + "-" + ref.name())
@@ -189,7 +189,7 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     /** containerd sends an exit event before its CRI plugin has recorded the exit. */
-    private static void pokeRepeatedly(PodLife life) {
+    private static void pokeRepeatedly(PodWorker life) {
         life.poke();
         Thread.ofVirtual().name("runtime-echo").start(() -> {
             for (int millis : ECHO_MILLIS) {
@@ -256,7 +256,7 @@ public final class PodWorkers implements AutoCloseable {
                 .endSpec()
                 .build();
         workers.computeIfAbsent(ref.uid(), uid -> {
-            PodLife life = new PodLife(environment, gone, runtime, publisher, nodePods());
+            PodWorker life = new PodWorker(environment, gone, runtime, publisher, nodePods());
             life.vanish();
             return begin(life, gone);
         });

@@ -13,7 +13,7 @@ final class RestartBackoff {
     private RestartBackoff() {}
 
     /** The back-off after this exit. After a kubelet restart it is estimated from the attempt count. */
-    static Duration before(ObservedContainer ended, ContainerNote note) {
+    static Duration before(ObservedContainer ended, ContainerRecord note) {
         boolean healthy = ended.startedAt().isAfter(Instant.EPOCH)
                 && Duration.between(ended.startedAt(), ended.finishedAt()).compareTo(HEALTHY) >= 0;
         if (healthy || note.isReplaced(ended)) {

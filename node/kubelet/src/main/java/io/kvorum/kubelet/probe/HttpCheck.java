@@ -150,7 +150,7 @@ final class HttpCheck {
             plain.connect(new InetSocketAddress(target.host(), target.port()), left(deadline));
             plain.setSoTimeout(left(deadline));
             try (Socket socket = target.tls()
-                    ? AnyCertificate.sockets().createSocket(plain, target.host(), target.port(), true)
+                    ? InsecureTls.sockets().createSocket(plain, target.host(), target.port(), true)
                     : plain) {
                 request(target).writeTo(socket.getOutputStream());
                 InputStream in = new BufferedInputStream(socket.getInputStream(), 1024);

@@ -7,7 +7,7 @@ import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.linux.CgroupDriver;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.pod.PodLabels;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ final class ContainerMetrics {
     private final CgroupDriver driver;
     private final Supplier<List<Pod>> pods;
     private final CgroupReadings cgroups = new CgroupReadings(Path.of("/sys/fs/cgroup"));
-    private final MachineFacts machine = new MachineFacts();
+    private final HostInfo machine = new HostInfo();
 
     ContainerMetrics(CriClient cri, Supplier<List<Pod>> pods, CgroupDriver driver) {
         this.driver = driver;

@@ -15,14 +15,14 @@ import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.QueryParameters;
-import io.kvorum.kubelet.config.NodeAgentConfig;
-import io.kvorum.kubelet.csi.DriverStatistics;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.csi.CsiVolumeStatistics;
 import io.kvorum.kubelet.linux.CgroupDriver;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.probe.ProbeResults;
-import io.kvorum.kubelet.volume.FileWork;
-import io.kvorum.kubelet.volume.LocalFolder;
-import io.kvorum.kubelet.volume.LocalFolders;
+import io.kvorum.kubelet.volume.BlockingFileOperations;
+import io.kvorum.kubelet.volume.LocalPathDirectories;
+import io.kvorum.kubelet.volume.LocalPathDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -37,22 +37,22 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The kubelet API on port 10250, for requests that {@link Callers} allows. One virtual thread per request. */
+/** The kubelet API on port 10250, for requests that {@link KubeletAuth} allows. One virtual thread per request. */
 public final class KubeletEndpoint implements Endpoint {
     private final CriClient cri;
-    private final NodeAgentConfig config;
-    private final ContainerDirectory directory;
+    private final KubeletConfig config;
+    private final ContainerLookup directory;
     private final ResourceMetrics metrics;
     private final StatsSummary summary;
     private final ContainerMetrics containerMetrics;
-    private final AgentMetrics agentMetrics;
+    private final KubeletMetrics agentMetrics;
     private final NodeLogs nodeLogs = new NodeLogs(Path.of("/var/log"));
-    private final StreamPassThrough streams = new StreamPassThrough();
-    private final FileWork volumeFiles = new FileWork(8, Duration.ofSeconds(10));
+    private final StreamProxy streams = new StreamProxy();
+    private final BlockingFileOperations volumeFiles = new BlockingFileOperations(8, Duration.ofSeconds(10));
     private final Supplier<List<Pod>> pods;
     private final KubernetesClient client;
     private final CgroupDriver cgroupDriver;
-    private final Callers callers;
+    private final KubeletAuth callers;
     private final InstantSource clock;
 
     /**
@@ -68,25 +68,25 @@ public final class KubeletEndpoint implements Endpoint {
             Supplier<List<Pod>> pods,
             ProbeResults probes,
             Supplier<SortedMap<ObjectKey, Path>> claimFolders,
-            DriverStatistics drivers,
+            CsiVolumeStatistics drivers,
             Supplier<SortedMap<String, Boolean>> answeringNodes,
             CgroupDriver cgroupDriver) {}
 
     /** @param client authenticates as the node; used to review callers */
     public KubeletEndpoint(
-            CriClient cri, NodeAgentConfig config, NodeFacts facts, KubernetesClient client, InstantSource clock) {
+            CriClient cri, KubeletConfig config, NodeFacts facts, KubernetesClient client, InstantSource clock) {
         this.cri = cri;
-        this.directory = new ContainerDirectory(cri, facts.pods());
+        this.directory = new ContainerLookup(cri, facts.pods());
         this.config = config;
-        this.metrics = new ResourceMetrics(cri, new MachineFacts());
+        this.metrics = new ResourceMetrics(cri, new HostInfo());
         VolumeMetrics volumes = new VolumeMetrics(facts.claimFolders(), facts.drivers()::of);
         this.summary = new StatsSummary(cri, facts.pods(), volumes, config, facts.cgroupDriver());
         this.containerMetrics = new ContainerMetrics(cri, facts.pods(), facts.cgroupDriver());
-        this.agentMetrics = new AgentMetrics(cri, config.identity(), facts.probes(), volumes, facts.answeringNodes());
+        this.agentMetrics = new KubeletMetrics(cri, config.identity(), facts.probes(), volumes, facts.answeringNodes());
         this.cgroupDriver = facts.cgroupDriver();
         this.pods = facts.pods();
         this.client = client;
-        this.callers = new Callers(new ApiReviews(client, config.identity().name()), clock);
+        this.callers = new KubeletAuth(new ApiReviews(client, config.identity().name()), clock);
         this.clock = clock;
     }
 
@@ -120,7 +120,7 @@ public final class KubeletEndpoint implements Endpoint {
                     exchange.respond(
                             200,
                             "application/json",
-                            bytes(KubeletConfiguration.of(config, cgroupDriver).toString()));
+                            bytes(Configz.of(config, cgroupDriver).toString()));
                 case "metrics" -> metrics(exchange, path);
                 case "localVolumes" -> localVolumes(exchange, path);
                 default -> text(exchange, 404, "404 page not found");
@@ -154,11 +154,12 @@ public final class KubeletEndpoint implements Endpoint {
 
     /** The endpoint of the local-path provisioner. */
     private void localVolumes(Exchange exchange, List<String> path) throws IOException {
-        LocalFolder folder = exchange.query()
+        LocalPathDirectory folder = exchange.query()
                 .first("root")
-                .map(root ->
-                        LocalFolder.below(root, exchange.query().first("folder").orElse("")))
-                .orElseGet(() -> LocalFolder.of(exchange.query().first("in").orElse(""), path.getLast()));
+                .map(root -> LocalPathDirectory.below(
+                        root, exchange.query().first("folder").orElse("")))
+                .orElseGet(
+                        () -> LocalPathDirectory.of(exchange.query().first("in").orElse(""), path.getLast()));
         boolean isOnShare = exchange.query().first("mounted").isPresent();
         long bytes = exchange.query().first("bytes").map(Long::parseLong).orElse(0L);
         String work = exchange.method() + " " + folder.path() + " " + bytes;
@@ -166,9 +167,12 @@ public final class KubeletEndpoint implements Endpoint {
         switch (exchange.method()) {
             case "PUT" ->
                 isLimited = volumeFiles.run(
-                        work, () -> isOnShare ? LocalFolders.makeOnShare(folder) : LocalFolders.make(folder, bytes));
-            case "POST" -> isLimited = volumeFiles.run(work, () -> LocalFolders.resize(folder, bytes));
-            case "DELETE" -> isLimited = volumeFiles.run(work, () -> LocalFolders.remove(folder));
+                        work,
+                        () -> isOnShare
+                                ? LocalPathDirectories.makeOnShare(folder)
+                                : LocalPathDirectories.make(folder, bytes));
+            case "POST" -> isLimited = volumeFiles.run(work, () -> LocalPathDirectories.resize(folder, bytes));
+            case "DELETE" -> isLimited = volumeFiles.run(work, () -> LocalPathDirectories.remove(folder));
             default -> {
                 text(exchange, 405, "use PUT to create a volume directory, POST to resize it, or DELETE to remove it");
                 return;
@@ -208,7 +212,7 @@ public final class KubeletEndpoint implements Endpoint {
             String why = request.previous()
                     ? "previous terminated container \"%s\" in pod \"%s\" not found".formatted(container, pod)
                     : "container \"%s\" in pod \"%s\" is %s"
-                            .formatted(container, pod, PodWait.reason(pods.get(), path.get(1), pod, container));
+                            .formatted(container, pod, WaitingReason.reason(pods.get(), path.get(1), pod, container));
             text(exchange, 400, why);
             return;
         }
@@ -217,7 +221,7 @@ public final class KubeletEndpoint implements Endpoint {
 
     /** The container in {@code lastState}. During a back-off, that is the newest one. */
     private Optional<String> previous(String namespace, String pod, String container, List<Container> found) {
-        return PodWait.statusOf(pods.get(), namespace, pod, container)
+        return WaitingReason.statusOf(pods.get(), namespace, pod, container)
                 .map(status -> status.getLastState())
                 .map(state -> state.getTerminated())
                 .map(ended -> ended.getContainerID())

@@ -5,7 +5,7 @@ import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.desired.PodRef;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.pod.PodLabels;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +17,9 @@ final class ResourceMetrics {
     private static final double NANOS = 1e9;
 
     private final CriClient cri;
-    private final MachineFacts machine;
+    private final HostInfo machine;
 
-    ResourceMetrics(CriClient cri, MachineFacts machine) {
+    ResourceMetrics(CriClient cri, HostInfo machine) {
         this.cri = cri;
         this.machine = machine;
     }

@@ -7,12 +7,12 @@ import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.cri.runtime.FilesystemUsage;
-import io.kvorum.kubelet.config.NodeAgentConfig;
+import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.VolumeStatistics;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.linux.CgroupDriver;
-import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.pod.PodLabels;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,16 +40,12 @@ final class StatsSummary {
     private final NodePaths paths;
     private final VolumeMetrics volumes;
     private final CgroupDriver driver;
-    private final MachineFacts machine = new MachineFacts();
+    private final HostInfo machine = new HostInfo();
     private final CgroupReadings cgroups = new CgroupReadings(Path.of("/sys/fs/cgroup"));
-    private final ProcessorUse processors = new ProcessorUse();
+    private final CpuUsage processors = new CpuUsage();
 
     StatsSummary(
-            CriClient cri,
-            Supplier<List<Pod>> pods,
-            VolumeMetrics volumes,
-            NodeAgentConfig config,
-            CgroupDriver driver) {
+            CriClient cri, Supplier<List<Pod>> pods, VolumeMetrics volumes, KubeletConfig config, CgroupDriver driver) {
         this.driver = driver;
         this.cri = cri;
         this.pods = pods;

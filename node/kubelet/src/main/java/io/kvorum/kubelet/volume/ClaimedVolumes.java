@@ -9,7 +9,7 @@ import io.kvorum.client.NodeSelectors;
 import io.kvorum.client.PodClaims;
 import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
-import io.kvorum.kubelet.csi.DriverVolumes;
+import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.desired.ClaimedVolume;
 import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.desired.SetupFailed;
@@ -26,16 +26,16 @@ final class ClaimedVolumes {
     private static final String REASON = "FailedMount";
 
     private final ClusterObjects objects;
-    private final DriverVolumes ofDrivers;
-    private final NetworkShares shares;
-    private final TargetDisks disks;
+    private final CsiMounter ofDrivers;
+    private final NfsMounts shares;
+    private final IscsiMounts disks;
     private final FibreChannelVolumes ofFibreChannel;
 
     ClaimedVolumes(
             ClusterObjects objects,
-            DriverVolumes ofDrivers,
-            NetworkShares shares,
-            TargetDisks disks,
+            CsiMounter ofDrivers,
+            NfsMounts shares,
+            IscsiMounts disks,
             FibreChannelVolumes ofFibreChannel) {
         this.objects = objects;
         this.shares = shares;
@@ -65,14 +65,13 @@ final class ClaimedVolumes {
         }
         if (volume.getSpec().getIscsi() != null) {
             boolean readOnly = Boolean.TRUE.equals(volume.getSpec().getIscsi().getReadOnly());
-            return handOver(pod, new DriverVolumes.MountedVolume(disk(pod, volume), !readOnly && !use.readOnly()));
+            return handOver(pod, new CsiMounter.MountedVolume(disk(pod, volume), !readOnly && !use.readOnly()));
         }
         if (volume.getSpec().getFc() != null) {
             FibreChannelDisk disk = fibreChannelDisk(volume);
             Path place = mount(pod, volume, disk);
             return handOver(
-                    pod,
-                    new DriverVolumes.MountedVolume(place, !disk.fileSystem().readOnly() && !use.readOnly()));
+                    pod, new CsiMounter.MountedVolume(place, !disk.fileSystem().readOnly() && !use.readOnly()));
         }
         Path place = placeOf(volume);
         if (isMadeBefore(volume)) {
@@ -244,7 +243,7 @@ final class ClaimedVolumes {
     }
 
     /** Applies the pod's fsGroup to the volume, unless its driver does. */
-    static Path handOver(Pod pod, DriverVolumes.MountedVolume place) throws IOException {
+    static Path handOver(Pod pod, CsiMounter.MountedVolume place) throws IOException {
         Optional<Long> group = groupOf(pod).filter(_ -> place.isForGroup());
         if (group.isPresent()) {
             handOver(pod, place.path(), group.get());

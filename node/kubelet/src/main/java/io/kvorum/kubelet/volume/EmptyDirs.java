@@ -3,7 +3,7 @@ package io.kvorum.kubelet.volume;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.kubelet.desired.PodFields;
 import io.kvorum.kubelet.desired.PodResources;
 import io.kvorum.kubelet.desired.ResourceAmounts;
@@ -102,7 +102,7 @@ final class EmptyDirs {
     /** Creates it atomically with its owner and mode, which a container may change later and which are never reset. */
     static void make(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
         Path fresh = staging.resolve("..empty");
-        Folders.delete(fresh);
+        Directories.delete(fresh);
         Files.createDirectories(fresh);
         if (group.isPresent()) {
             Files.setAttribute(fresh, "unix:gid", group.get().intValue());

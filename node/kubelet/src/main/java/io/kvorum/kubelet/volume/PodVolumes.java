@@ -6,15 +6,15 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.PodClaims;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.csi.DriverVolumes;
+import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.desired.PodFields;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.fibrechannel.FibreChannelDisk;
 import io.kvorum.kubelet.fibrechannel.FibreChannelVolumes;
-import io.kvorum.kubelet.image.ImageFolders;
+import io.kvorum.kubelet.image.ImageVolumes;
 import io.kvorum.kubelet.iscsi.IscsiDisk;
 import io.kvorum.kubelet.linux.MountFailed;
 import io.kvorum.kubelet.linux.Mounts;
@@ -57,10 +57,10 @@ public final class PodVolumes {
     private final NodePaths paths;
     private final ProjectedFiles projected;
     private final Semaphore largeVolumes = new Semaphore(1, true);
-    private final DriverVolumes ofDrivers;
-    private final ImageFolders ofImages;
-    private final NetworkShares shares;
-    private final TargetDisks disks;
+    private final CsiMounter ofDrivers;
+    private final ImageVolumes ofImages;
+    private final NfsMounts shares;
+    private final IscsiMounts disks;
     private final FibreChannelVolumes ofFibreChannel;
     private final ClaimedVolumes claims;
     private final EmptyDirs empties;
@@ -69,18 +69,18 @@ public final class PodVolumes {
     /** By pod UID; removed with the pod. */
     private final Map<String, SortedMap<String, PreparedVolume>> known = new ConcurrentHashMap<>();
 
-    private final ClaimFolders claimFolders = new ClaimFolders();
+    private final ClaimDirectories claimFolders = new ClaimDirectories();
 
     /** The providers of CSI and image volumes. */
-    public record Sources(DriverVolumes drivers, ImageFolders images) {}
+    public record Sources(CsiMounter drivers, ImageVolumes images) {}
 
     public PodVolumes(NodePaths paths, ClusterObjects objects, Sources sources, Mounts mounts, InstantSource clock) {
         this.paths = paths;
         this.projected = new ProjectedFiles(objects, clock);
         this.ofDrivers = sources.drivers();
         this.ofImages = sources.images();
-        this.shares = new NetworkShares(paths, mounts);
-        this.disks = new TargetDisks(paths, objects, mounts);
+        this.shares = new NfsMounts(paths, mounts);
+        this.disks = new IscsiMounts(paths, objects, mounts);
         this.ofFibreChannel = new FibreChannelVolumes(paths, mounts);
         this.claims = new ClaimedVolumes(objects, ofDrivers, shares, disks, ofFibreChannel);
         this.empties = new EmptyDirs(mounts);
@@ -255,7 +255,7 @@ public final class PodVolumes {
 
     private static PreparedVolume ofDisk(Pod pod, Path place, boolean readOnly, Stage stage) throws IOException {
         if (stage == Stage.BEGINS) {
-            ClaimedVolumes.handOver(pod, new DriverVolumes.MountedVolume(place, !readOnly));
+            ClaimedVolumes.handOver(pod, new CsiMounter.MountedVolume(place, !readOnly));
         }
         return new PreparedVolume(place, readOnly);
     }
@@ -282,7 +282,7 @@ public final class PodVolumes {
         if (!Files.exists(place)) {
             EmptyDirs.make(place, staging(fields.pod()), EmptyDirs.mode(group), group);
         }
-        new AtomicFolder(place, inMemory ? place : staging(fields.pod()), group).write(files, clock.instant());
+        new AtomicWriter(place, inMemory ? place : staging(fields.pod()), group).write(files, clock.instant());
         return place;
     }
 
@@ -297,7 +297,7 @@ public final class PodVolumes {
         if (stage == Stage.RUNS && hasFiles(place)) {
             return false;
         }
-        Folders.delete(place);
+        Directories.delete(place);
         Files.createDirectories(place);
         mounts.mountTmpfs(place, new Tmpfs(0, EmptyDirs.mode(group) | EmptyDirs.STICKY, group, false));
         return true;
@@ -333,7 +333,7 @@ public final class PodVolumes {
     public void mountPart(PreparedVolume volume, String subPath, Path target, boolean shared) throws IOException {
         try (SubPath part = SubPath.find(volume.path(), subPath)) {
             mounts.below(target).forEach(mounts::unmount);
-            Folders.delete(target);
+            Directories.delete(target);
             Files.createDirectories(target.getParent());
             if (part.file().isFolder()) {
                 Files.createDirectory(target);
@@ -352,7 +352,7 @@ public final class PodVolumes {
         for (String volume : names(places(paths, podUid, IMAGE))) {
             ofImages.release(podUid, volume);
         }
-        Folders.delete(folder);
+        Directories.delete(folder);
         projected.forget(podUid);
         known.remove(podUid);
     }
@@ -379,7 +379,7 @@ public final class PodVolumes {
             Path directory = places(paths, podUid, kind);
             if (Files.exists(directory)) {
                 unmountAll(directory);
-                Folders.delete(directory);
+                Directories.delete(directory);
             }
         }
     }
@@ -401,7 +401,7 @@ public final class PodVolumes {
         }
     }
 
-    public ClaimFolders claimFolders() {
+    public ClaimDirectories claimFolders() {
         return claimFolders;
     }
 
@@ -412,7 +412,7 @@ public final class PodVolumes {
 
     private static List<String> names(Path parent) {
         try {
-            return Folders.names(parent);
+            return Directories.names(parent);
         } catch (IOException unreadable) {
             return List.of();
         }

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.cgroup;
 
 import io.kvorum.kubelet.config.IsolationSettings;
-import io.kvorum.kubelet.config.Reserved;
+import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.SystemdSlices;
@@ -38,7 +38,7 @@ public final class CgroupFixture {
         Files.writeString(root.resolve("cgroup.controllers"), "cpu memory pids hugetlb\n");
         Files.writeString(root.resolve("cgroup.subtree_control"), "cpu memory pids hugetlb\n");
         this.manager = new CgroupManager(driver, new Cgroups(root), new SystemdSlices(this::call));
-        this.classes = classes(Reserved.NOTHING);
+        this.classes = classes(ReservedResources.NOTHING);
     }
 
     private Command.Outcome call(Command command) {
@@ -50,7 +50,7 @@ public final class CgroupFixture {
                 : new Command.Outcome(0, "", "");
     }
 
-    QosCgroups classes(Reserved reserved) {
+    QosCgroups classes(ReservedResources reserved) {
         classes = new QosCgroups(manager, reserved, () -> CAPACITY);
         return classes;
     }

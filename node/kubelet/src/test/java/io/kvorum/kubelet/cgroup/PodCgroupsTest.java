@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.cri.runtime.LinuxContainerResources;
 import io.kvorum.kubelet.config.IsolationSettings;
-import io.kvorum.kubelet.config.Reserved;
+import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.desired.PodResources;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.CgroupDriver;
@@ -57,7 +57,7 @@ class PodCgroupsTest {
         CgroupFixture host = new CgroupFixture(root, CgroupDriver.CGROUPFS);
         host.provide("kubepods");
 
-        host.classes(Reserved.NOTHING
+        host.classes(ReservedResources.NOTHING
                         .plus("memory", new Quantity("512Mi"))
                         .plus("cpu", new Quantity("1"))
                         .plus("pid", new Quantity("768")))
@@ -73,7 +73,7 @@ class PodCgroupsTest {
     void burstableWeighsAsMuchAsItsActivePodsRequestAndBestEffortTheLeast() throws IOException {
         CgroupFixture host = new CgroupFixture(root, CgroupDriver.CGROUPFS);
         host.provide("kubepods/burstable", "kubepods/besteffort");
-        QosCgroups classes = host.classes(Reserved.NOTHING);
+        QosCgroups classes = host.classes(ReservedResources.NOTHING);
         PodCgroups pods = host.pods(IsolationSettings.DEFAULT);
         Pod second = pod("b", container("cpu", "300m"));
 

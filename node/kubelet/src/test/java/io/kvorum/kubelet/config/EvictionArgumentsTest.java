@@ -3,7 +3,7 @@ package io.kvorum.kubelet.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.kubelet.image.ImageRules;
+import io.kvorum.kubelet.image.ImageGcPolicy;
 import io.kvorum.model.OperatorError;
 import java.time.Duration;
 import java.util.Map;
@@ -20,16 +20,17 @@ class EvictionArgumentsTest {
                 "eviction-minimum-reclaim", "nodefs.available=10%"));
         assertThat(settings.thresholds())
                 .containsExactly(
-                        Threshold.hard(Signal.MEMORY, Amount.of(200L << 20)),
-                        Threshold.hard(Signal.NODE_DISK, Amount.percent(5)).reclaiming(Amount.percent(10)));
+                        Threshold.hard(EvictionSignal.MEMORY, ThresholdValue.of(200L << 20)),
+                        Threshold.hard(EvictionSignal.NODE_DISK, ThresholdValue.percent(5))
+                                .reclaiming(ThresholdValue.percent(10)));
         assertThat(settings.transition()).isEqualTo(EvictionSettings.usual().transition());
     }
 
     @Test
     void minimumReclaimStillAppliesToCustomThresholds() {
         assertThat(evictions(Map.of("eviction-hard", "nodefs.available<1Gi")).thresholds())
-                .containsExactly(
-                        Threshold.hard(Signal.NODE_DISK, Amount.of(1L << 30)).reclaiming(Amount.percent(10)));
+                .containsExactly(Threshold.hard(EvictionSignal.NODE_DISK, ThresholdValue.of(1L << 30))
+                        .reclaiming(ThresholdValue.percent(10)));
     }
 
     @Test
@@ -42,7 +43,10 @@ class EvictionArgumentsTest {
         assertThat(settings.thresholds())
                 .containsAll(EvictionSettings.usual().thresholds())
                 .contains(new Threshold(
-                        Signal.MEMORY, Amount.percent(10), Amount.NONE, Optional.of(Duration.ofSeconds(90))));
+                        EvictionSignal.MEMORY,
+                        ThresholdValue.percent(10),
+                        ThresholdValue.NONE,
+                        Optional.of(Duration.ofSeconds(90))));
         assertThat(settings.longestGrace()).isEqualTo(Duration.ofMinutes(1));
         assertThat(settings.transition()).isEqualTo(Duration.ofSeconds(30));
     }
@@ -68,7 +72,7 @@ class EvictionArgumentsTest {
     @Test
     void imageGarbageCollectionIsConfigurable() {
         assertThat(images(Map.of("image-gc-high-threshold", "70", "minimum-image-ttl-duration", "10m")))
-                .isEqualTo(new ImageRules(70, 70, Duration.ofMinutes(10)));
+                .isEqualTo(new ImageGcPolicy(70, 70, Duration.ofMinutes(10)));
         assertThatThrownBy(() -> images(Map.of("image-gc-high-threshold", "70", "image-gc-low-threshold", "80")))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("image-gc-low-threshold");
@@ -78,7 +82,7 @@ class EvictionArgumentsTest {
         return EvictionSettings.of(KubeletSettings.given(arguments));
     }
 
-    private static ImageRules images(Map<String, String> arguments) {
-        return NodeAgentConfig.Limits.of(KubeletSettings.given(arguments)).images();
+    private static ImageGcPolicy images(Map<String, String> arguments) {
+        return KubeletConfig.Limits.of(KubeletSettings.given(arguments)).images();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.kvorum.kubelet.config.NodeAgentConfig.Limits;
+import io.kvorum.kubelet.config.KubeletConfig.Limits;
 import io.kvorum.model.OperatorError;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class KubeletArgumentsTest {
 
     @Test
     void reservedResourcesAreNotAllocatable() {
-        Reserved reserved = applied(
+        ReservedResources reserved = applied(
                         Map.of("system-reserved", "cpu=250m,memory=256Mi,pid=100", "kube-reserved", "memory=1Gi"))
                 .reserved();
 

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.kubelet.config.NodeAgentConfig.Limits;
+import io.kvorum.kubelet.config.KubeletConfig.Limits;
 import io.kvorum.model.OperatorError;
 import java.io.IOException;
 import java.nio.file.Files;

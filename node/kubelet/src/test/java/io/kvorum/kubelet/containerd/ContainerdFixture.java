@@ -18,7 +18,7 @@ final class ContainerdFixture {
         return new ContainerdSettings(
                 paths,
                 new ContainerdPrograms(data, new ContainerdVersion(1, 7), data.resolve("ctr"), data),
-                CniFolders.of(PodNetwork.BUILT_IN, paths),
+                CniDirectories.of(PodNetwork.BUILT_IN, paths),
                 "rancher/mirrored-pause:3.6",
                 defaults,
                 host,

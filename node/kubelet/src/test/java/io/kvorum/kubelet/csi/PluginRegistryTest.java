@@ -26,14 +26,14 @@ class PluginRegistryTest {
     @TempDir
     Path folder;
 
-    private final StorageDrivers drivers = new StorageDrivers();
+    private final CsiDrivers drivers = new CsiDrivers();
     private final Held directory = new Held();
     private Instant now = Instant.EPOCH;
     private String nodeUid = "";
     private PluginRegistry registry;
     private PluginServer driver;
 
-    private static final class Held implements DriverDirectory {
+    private static final class Held implements CsiNodePublisher {
         final Map<String, NodeInfo> drivers = new TreeMap<>();
         boolean unreachable;
         boolean malformed;
@@ -59,7 +59,7 @@ class PluginRegistryTest {
     void aDriverThatNobodyKnows() throws Exception {
         registry = new PluginRegistry(
                 Files.createDirectory(folder.resolve("plugins_registry")),
-                List.of(new StorageDriverPlugins(drivers, directory)),
+                List.of(new CsiPluginHandler(drivers, directory)),
                 () -> nodeUid,
                 () -> now);
         driver = new PluginServer(

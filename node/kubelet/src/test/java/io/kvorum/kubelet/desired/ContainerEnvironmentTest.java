@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.kvorum.kubelet.volume.HeldObjects;
+import io.kvorum.kubelet.volume.FakeClusterObjects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +40,7 @@ class ContainerEnvironmentTest {
                 .endSpec()
                 .build();
 
-        assertThat(new ContainerEnvironment(new HeldObjects())
+        assertThat(new ContainerEnvironment(new FakeClusterObjects())
                         .of(
                                 container,
                                 new PodFields(pod, "192.0.2.1", List.of(), 1000, 1000),
@@ -64,7 +64,7 @@ class ContainerEnvironmentTest {
                 .endSpec()
                 .build();
 
-        assertThatThrownBy(() -> new ContainerEnvironment(new HeldObjects())
+        assertThatThrownBy(() -> new ContainerEnvironment(new FakeClusterObjects())
                         .of(container, new PodFields(pod, "192.0.2.1", List.of(), 1000, 1000), _ -> Optional.empty()))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("longer than " + limit);

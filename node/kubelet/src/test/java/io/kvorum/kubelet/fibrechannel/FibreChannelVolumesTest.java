@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.FCVolumeSourceBuilder;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.disk.Disks;
-import io.kvorum.kubelet.volume.NoMounts;
+import io.kvorum.kubelet.volume.FakeMounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class FibreChannelVolumesTest {
     @TempDir
     Path folder;
 
-    private final NoMounts mounts = new NoMounts();
+    private final FakeMounts mounts = new FakeMounts();
     private final List<Path> prepared = new CopyOnWriteArrayList<>();
     private CompletableFuture<Void> preparation = CompletableFuture.completedFuture(null);
     private volatile List<String> held = List.of();

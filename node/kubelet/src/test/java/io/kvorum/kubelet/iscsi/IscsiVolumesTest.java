@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.ISCSIPersistentVolumeSource;
 import io.fabric8.kubernetes.api.model.ISCSIPersistentVolumeSourceBuilder;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.disk.Disks;
-import io.kvorum.kubelet.volume.NoMounts;
+import io.kvorum.kubelet.volume.FakeMounts;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class IscsiVolumesTest {
     @TempDir
     Path folder;
 
-    private final NoMounts mounts = new NoMounts();
+    private final FakeMounts mounts = new FakeMounts();
     private boolean isMounted = true;
     private List<String> unmounted = List.of();
     private boolean isHeld;

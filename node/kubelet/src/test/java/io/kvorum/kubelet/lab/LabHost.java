@@ -118,7 +118,7 @@ final class LabHost implements AutoCloseable {
     }
 
     void startAgent(String apiUrl) {
-        start("agent", LabAgent.class, ADDRESS, keys().toString(), apiUrl);
+        start("agent", LabKubelet.class, ADDRESS, keys().toString(), apiUrl);
     }
 
     /** Runs a test class as a service with that name. */

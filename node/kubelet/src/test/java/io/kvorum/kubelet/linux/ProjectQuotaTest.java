@@ -129,7 +129,7 @@ class ProjectQuotaTest {
         Path other = Files.createDirectory(folder.resolve("pvc-2"));
         Thread asker = Thread.ofPlatform().daemon().start(new FutureTask<>(() -> ProjectQuota.limit(silent, MEGABYTE)));
         while (Arrays.stream(asker.getStackTrace())
-                .noneMatch(call -> call.getClassName().equals(Descriptors.class.getName()))) {
+                .noneMatch(call -> call.getClassName().equals(FileDescriptors.class.getName()))) {
             Thread.onSpinWait();
         }
 

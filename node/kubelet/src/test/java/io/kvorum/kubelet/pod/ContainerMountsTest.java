@@ -9,12 +9,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvorum.cri.runtime.Mount;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.csi.DriverVolumes;
-import io.kvorum.kubelet.csi.StorageDrivers;
+import io.kvorum.kubelet.csi.CsiDrivers;
+import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.desired.SetupFailed;
-import io.kvorum.kubelet.volume.HeldImages;
-import io.kvorum.kubelet.volume.HeldObjects;
-import io.kvorum.kubelet.volume.NoMounts;
+import io.kvorum.kubelet.volume.FakeClusterObjects;
+import io.kvorum.kubelet.volume.FakeImageVolumes;
+import io.kvorum.kubelet.volume.FakeMounts;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.kubelet.volume.PreparedVolume;
 import java.nio.file.Path;
@@ -79,13 +79,13 @@ class ContainerMountsTest {
                 .endSpec()
                 .build();
         NodePaths paths = new NodePaths(folder, folder, folder, folder, folder);
-        HeldObjects objects = new HeldObjects();
-        NoMounts mounts = new NoMounts();
-        DriverVolumes ofDrivers = new DriverVolumes(paths, objects, new StorageDrivers(), mounts, Duration.ZERO);
+        FakeClusterObjects objects = new FakeClusterObjects();
+        FakeMounts mounts = new FakeMounts();
+        CsiMounter ofDrivers = new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ZERO);
         PodVolumes volumes = new PodVolumes(
                 paths,
                 objects,
-                new PodVolumes.Sources(ofDrivers, new HeldImages(mounts)),
+                new PodVolumes.Sources(ofDrivers, new FakeImageVolumes(mounts)),
                 mounts,
                 InstantSource.system());
         return new ContainerMounts(volumes, folder, () -> runtimeIsNew)

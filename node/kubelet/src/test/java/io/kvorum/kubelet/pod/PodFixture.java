@@ -18,17 +18,17 @@ import java.util.Optional;
 final class PodFixture {
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
-    static final PodStatusView.Host HOST = new PodStatusView.Host("10.0.0.1", () -> false);
+    static final PodStatusGenerator.Host HOST = new PodStatusGenerator.Host("10.0.0.1", () -> false);
 
     private final List<Container> inits = new ArrayList<>();
     private final List<Container> mains = new ArrayList<>();
     private final List<EphemeralContainer> debuggers = new ArrayList<>();
     private final List<ObservedSandbox> sandboxes = new ArrayList<>();
     private final List<ObservedContainer> containers = new ArrayList<>();
-    final Map<String, ContainerNote> notes = new HashMap<>();
+    final Map<String, ContainerRecord> notes = new HashMap<>();
     private String policy = "Always";
     private ResizeState resize = ResizeState.NONE;
-    private Intent intent = new Intent.Run();
+    private DesiredState intent = new DesiredState.Run();
 
     PodFixture main(String name) {
         return main(container(name));
@@ -90,7 +90,7 @@ final class PodFixture {
         return this;
     }
 
-    PodFixture intent(Intent wanted) {
+    PodFixture intent(DesiredState wanted) {
         intent = wanted;
         return this;
     }
@@ -125,7 +125,7 @@ final class PodFixture {
                 "",
                 "docker.io/library/busybox:1",
                 "sha256:1",
-                ContainerDefinition.of(container(name)),
+                ContainerHash.of(container(name)),
                 "/var/log/x",
                 Optional.of(LinuxContainerUser.newBuilder()
                         .setUid(1000)

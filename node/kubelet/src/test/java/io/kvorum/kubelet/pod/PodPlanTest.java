@@ -80,7 +80,7 @@ class PodPlanTest {
                 new PodFixture().sidecar("s").main("a").sandbox(0, true).running("s", 0);
         assertThat(pod.plan().actions()).isEmpty();
 
-        pod.notes.put("s", ContainerNote.EMPTY.launched("s-0", Duration.ZERO, true, false));
+        pod.notes.put("s", ContainerRecord.EMPTY.launched("s-0", Duration.ZERO, true, false));
         assertThat(pod.plan().actions()).containsExactly(start("a", 0, Duration.ZERO));
     }
 
@@ -103,7 +103,7 @@ class PodPlanTest {
         assertThat(pod.plan().actions()).containsExactly(start("a", 1, Duration.ofSeconds(10)));
 
         pod.exited("a", 1, 1);
-        pod.notes.put("a", ContainerNote.EMPTY.launched("a-1", Duration.ofSeconds(10), true, true));
+        pod.notes.put("a", ContainerRecord.EMPTY.launched("a-1", Duration.ofSeconds(10), true, true));
         PodPlan waiting = pod.plan();
 
         assertThat(waiting.actions()).isEmpty();
@@ -127,9 +127,9 @@ class PodPlanTest {
     @Test
     void aContainerThatFailedItsProbeIsStoppedOnce() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).running("a", 0);
-        ContainerNote failed = ContainerNote.EMPTY
+        ContainerRecord failed = ContainerRecord.EMPTY
                 .launched("a-0", Duration.ZERO, true, true)
-                .withFailure(new ContainerNote.Failure("failed liveness probe", Optional.of(Duration.ofSeconds(3))));
+                .withFailure(new ContainerRecord.Failure("failed liveness probe", Optional.of(Duration.ofSeconds(3))));
         pod.notes.put("a", failed);
         assertThat(pod.plan().actions())
                 .singleElement()
@@ -137,13 +137,13 @@ class PodPlanTest {
                         Action.StopContainer.class,
                         stop -> assertThat(stop.grace()).isEqualTo(Duration.ofSeconds(3)));
 
-        pod.notes.put("a", failed.withStopping(Optional.of(new ContainerNote.Stopping("a-0", NOW.plusSeconds(3)))));
+        pod.notes.put("a", failed.withStopping(Optional.of(new ContainerRecord.Stopping("a-0", NOW.plusSeconds(3)))));
         assertThat(pod.plan().actions()).isEmpty();
     }
 
     @Test
     void deletionStopsMainContainersBeforeSidecarsAndThenRemovesAll() {
-        Intent delete = new Intent.Delete(GRACE, NOW);
+        DesiredState delete = new DesiredState.Delete(GRACE, NOW);
         PodFixture both = new PodFixture()
                 .intent(delete)
                 .sidecar("s")
@@ -185,12 +185,13 @@ class PodPlanTest {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).running("a", 0);
         pod.notes.put(
                 "a",
-                ContainerNote.EMPTY.withStopping(Optional.of(new ContainerNote.Stopping("a-0", NOW.plusSeconds(25)))));
+                ContainerRecord.EMPTY.withStopping(
+                        Optional.of(new ContainerRecord.Stopping("a-0", NOW.plusSeconds(25)))));
 
-        pod.intent(new Intent.Delete(GRACE, NOW.minusSeconds(5)));
+        pod.intent(new DesiredState.Delete(GRACE, NOW.minusSeconds(5)));
         assertThat(pod.plan().actions()).isEmpty();
 
-        pod.intent(new Intent.Delete(Duration.ofSeconds(1), NOW));
+        pod.intent(new DesiredState.Delete(Duration.ofSeconds(1), NOW));
         assertThat(pod.plan().actions())
                 .singleElement()
                 .isInstanceOfSatisfying(
@@ -201,7 +202,7 @@ class PodPlanTest {
     @Test
     void theGraceOfADeletionIsNotGrantedAgainByARestartedAgent() {
         PodPlan plan = new PodFixture()
-                .intent(new Intent.Delete(GRACE, NOW.minusSeconds(20)))
+                .intent(new DesiredState.Delete(GRACE, NOW.minusSeconds(20)))
                 .main("a")
                 .sandbox(0, true)
                 .running("a", 0)
@@ -220,7 +221,7 @@ class PodPlanTest {
         assertThat(pod.plan().actions()).containsExactly(start("a", 0, Duration.ZERO));
 
         pod.running("a", 0);
-        ContainerNote launched = ContainerNote.EMPTY.launched("a-0", Duration.ZERO, false, false);
+        ContainerRecord launched = ContainerRecord.EMPTY.launched("a-0", Duration.ZERO, false, false);
         pod.notes.put("a", launched.withBeginning(true));
         assertThat(pod.plan().actions()).isEmpty();
 
@@ -271,7 +272,7 @@ class PodPlanTest {
     @Test
     void anEvictedPodIsClearedFromDiskOnceItsFinalStatusIsStored() {
         PodFixture ended = new PodFixture()
-                .intent(new Intent.Evict(GRACE, NOW))
+                .intent(new DesiredState.Evict(GRACE, NOW))
                 .main("a")
                 .sandbox(0, false)
                 .exited("a", 0, 137);
@@ -340,7 +341,7 @@ class PodPlanTest {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 5, 1);
         pod.notes.put(
                 "a",
-                ContainerNote.EMPTY.notBefore(PodFixture.NOW.plusSeconds(60)).withoutBackoff());
+                ContainerRecord.EMPTY.notBefore(PodFixture.NOW.plusSeconds(60)).withoutBackoff());
 
         assertThat(pod.plan().actions())
                 .containsExactly(new Action.StartContainer("a", 6, "sandbox-0", RestartBackoff.FIRST));

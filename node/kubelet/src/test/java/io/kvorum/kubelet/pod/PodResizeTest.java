@@ -127,7 +127,7 @@ class PodResizeTest {
 
     private static PodFixture running(Container container, ResourceRequirements given) {
         PodFixture pod = new PodFixture().main(container).sandbox(0, true).running("a", 0);
-        pod.notes.put("a", ContainerNote.EMPTY.launched("a-0", Duration.ZERO, true, true));
+        pod.notes.put("a", ContainerRecord.EMPTY.launched("a-0", Duration.ZERO, true, true));
         return pod.resize(new ResizeState(Optional.empty(), Map.of("a-0", given), Optional.empty()));
     }
 
@@ -184,7 +184,7 @@ class PodResizeTest {
     }
 
     private static PodStatus status(PodFixture pod) {
-        return new PodStatusView(pod.situation(), PodFixture.HOST, Optional.empty()).compute();
+        return new PodStatusGenerator(pod.situation(), PodFixture.HOST, Optional.empty()).compute();
     }
 
     @Test

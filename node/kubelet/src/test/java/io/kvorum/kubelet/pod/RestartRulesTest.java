@@ -91,7 +91,7 @@ class RestartRulesTest {
         PodFixture stopped = pod("Never").main(updated).exited("a", 0, 0);
         stopped.notes.put(
                 "a",
-                ContainerNote.EMPTY
+                ContainerRecord.EMPTY
                         .launched("a-0", Duration.ofSeconds(80), true, true)
                         .withReplaced("a-0"));
         assertThat(stopped.plan().actions()).containsExactly(startedAgain("a"));

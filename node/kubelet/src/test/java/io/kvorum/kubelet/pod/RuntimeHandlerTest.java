@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.desired.SetupFailed;
-import io.kvorum.kubelet.volume.HeldObjects;
+import io.kvorum.kubelet.volume.FakeClusterObjects;
 import org.junit.jupiter.api.Test;
 
 class RuntimeHandlerTest {
-    private final HeldObjects objects = new HeldObjects();
+    private final FakeClusterObjects objects = new FakeClusterObjects();
 
     private static Pod ofClass(String name) {
         Pod pod = new PodFixture().main("main").pod();

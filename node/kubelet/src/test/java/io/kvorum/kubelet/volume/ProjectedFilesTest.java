@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProjectedFilesTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
-    private final HeldObjects objects = new HeldObjects() {
+    private final FakeClusterObjects objects = new FakeClusterObjects() {
         @Override
         public Token token(PodRef pod, String serviceAccount, Optional<String> audience, long expirationSeconds) {
             return new Token("of " + now, now, now.plusSeconds(expirationSeconds));
@@ -54,7 +54,7 @@ class ProjectedFilesTest {
         ConfigMap large =
                 new ConfigMapBuilder().addToData("key", "x".repeat(1 << 20)).build();
         var projected = new ProjectedFiles(
-                new HeldObjects() {
+                new FakeClusterObjects() {
                     @Override
                     public Optional<ConfigMap> configMap(String namespace, String name) {
                         return Optional.of(large);

@@ -9,8 +9,8 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.csi.DriverVolumes;
-import io.kvorum.kubelet.csi.StorageDrivers;
+import io.kvorum.kubelet.csi.CsiDrivers;
+import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.desired.PodFields;
 import io.kvorum.kubelet.desired.SetupFailed;
 import java.nio.file.Path;
@@ -25,16 +25,16 @@ public final class VolumeFixture {
     static final long NODE_BYTES = 1L << 30;
     static final String UID = "1234";
 
-    final HeldObjects objects = new HeldObjects();
-    final NoMounts mounts = new NoMounts();
-    final HeldImages images = new HeldImages(mounts);
+    final FakeClusterObjects objects = new FakeClusterObjects();
+    final FakeMounts mounts = new FakeMounts();
+    final FakeImageVolumes images = new FakeImageVolumes(mounts);
     final List<SetupFailed> outdated = new ArrayList<>();
     final NodePaths paths;
     final PodVolumes volumes;
 
     VolumeFixture(Path folder) {
         paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
-        DriverVolumes ofDrivers = new DriverVolumes(paths, objects, new StorageDrivers(), mounts, Duration.ofMillis(1));
+        CsiMounter ofDrivers = new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ofMillis(1));
         volumes = new PodVolumes(
                 paths, objects, new PodVolumes.Sources(ofDrivers, images), mounts, InstantSource.system());
         objects.configMaps.put(

@@ -59,7 +59,7 @@ public final class ClusterDns implements AutoCloseable {
                                 servers -> new Forwarder(() -> servers, UPSTREAM_TIMEOUT, clock, random))
                         .read());
         this.responder = new Responder(
-                new ClusterZone(new InformedCluster(informers), domain(config.domain()), serviceAddress, own),
+                new ClusterZone(new InformerClusterView(informers), domain(config.domain()), serviceAddress, own),
                 new Forwarder(
                         new ResolvConf(config.resolvConf(), ourselves, clock)::servers,
                         UPSTREAM_TIMEOUT,

@@ -2,8 +2,8 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.InformerScope;
 import io.kvorum.client.Informers;
-import io.kvorum.client.Scope;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,8 +52,8 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
         });
     }
 
-    private static Scope named(String name) {
-        return new Scope(Optional.of(NAMESPACE), Optional.of(new Scope.Field("metadata.name", name)));
+    private static InformerScope named(String name) {
+        return new InformerScope(Optional.of(NAMESPACE), Optional.of(new InformerScope.Field("metadata.name", name)));
     }
 
     private static SortedMap<String, String> data(@Nullable ConfigMap map) {

@@ -20,7 +20,7 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /** Names and addresses as in /etc/hosts. One thread fills it; afterwards reads are thread-safe. */
-final class HostsTable implements AddedNames {
+final class HostsTable implements CustomNames {
     static final long USUAL_TTL_SECONDS = 3600;
 
     private final Map<Name, List<InetAddress>> addresses = new HashMap<>();

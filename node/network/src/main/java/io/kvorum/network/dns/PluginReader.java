@@ -53,9 +53,9 @@ final class PluginReader {
     /** @param problems receives a message for each ignored plugin */
     ServerBlock read(List<Name> zones, List<Corefile.Entry> plugins, List<String> problems) {
         List<NameRewrite> rewrites = new ArrayList<>();
-        List<AddedNames> templates = new ArrayList<>();
-        List<AddedNames> tables = new ArrayList<>();
-        List<AddedNames> files = new ArrayList<>();
+        List<CustomNames> templates = new ArrayList<>();
+        List<CustomNames> tables = new ArrayList<>();
+        List<CustomNames> files = new ArrayList<>();
         List<ServerBlock.Forwarding> forwards = new ArrayList<>();
         for (Corefile.Entry plugin : plugins) {
             try {
@@ -72,7 +72,7 @@ final class PluginReader {
             }
         }
         // CoreDNS's plugin order, regardless of the order in the file.
-        List<AddedNames> added =
+        List<CustomNames> added =
                 Stream.of(templates, tables, files).flatMap(List::stream).toList();
         return new ServerBlock(zones, rewrites, added, ServerBlock.NO_HOSTS, forwards);
     }

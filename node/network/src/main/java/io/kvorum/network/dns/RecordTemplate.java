@@ -33,7 +33,7 @@ record RecordTemplate(
         List<String> answers,
         boolean deniesNames,
         boolean fallsThrough)
-        implements AddedNames {
+        implements CustomNames {
     private static final java.util.regex.Pattern EXPRESSION = java.util.regex.Pattern.compile(
             "\\{\\{\\s*(\\.Name|\\.Zone|\\.Type|\\.Class|\\.Group\\.\\w+|index \\.Match \\d+)\\s*}}");
     private static final long USUAL_TTL_SECONDS = 3600;

@@ -12,7 +12,7 @@ import org.xbill.DNS.Name;
 record ServerBlock(
         List<Name> zones,
         List<NameRewrite> rewrites,
-        List<AddedNames> added,
+        List<CustomNames> added,
         HostsTable hosts,
         List<Forwarding> forwards) {
     static final HostsTable NO_HOSTS = new HostsTable(0, true);

@@ -19,7 +19,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /** A zone's records, read from a master file (RFC 1035). Immutable. */
-final class ZoneFile implements AddedNames {
+final class ZoneFile implements CustomNames {
     /** A {@code $GENERATE} line may expand to millions of records. */
     private static final int MOST_RECORDS = 100_000;
 

@@ -133,10 +133,10 @@ public final class NodeOverlay implements AutoCloseable {
     }
 
     private void announce(Node node, String hardwareAddress) {
-        SortedMap<String, String> wanted = Announcement.of(config, hardwareAddress);
+        SortedMap<String, String> wanted = FlannelAnnotations.of(config, hardwareAddress);
         var known = node.getMetadata().getAnnotations();
         if (known == null || !known.entrySet().containsAll(wanted.entrySet())) {
-            annotate.accept(Announcement.patch(wanted));
+            annotate.accept(FlannelAnnotations.patch(wanted));
         }
     }
 

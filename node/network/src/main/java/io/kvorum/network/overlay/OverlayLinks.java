@@ -71,7 +71,7 @@ final class OverlayLinks {
                         && !line.contains("No such process")
                         && !line.contains("No such file"));
         if (failed) {
-            throw new RoutesRefused(outcome.errors().strip());
+            throw new RoutesRejected(outcome.errors().strip());
         }
     }
 

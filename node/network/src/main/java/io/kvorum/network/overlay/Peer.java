@@ -29,12 +29,12 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
         String podCidr = RuleValues.network(
                         node.getSpec() == null ? null : node.getSpec().getPodCIDR())
                 .orElse(null);
-        String address = Optional.ofNullable(annotations.get(Announcement.PUBLIC_ADDRESS))
+        String address = Optional.ofNullable(annotations.get(FlannelAnnotations.PUBLIC_ADDRESS))
                 .flatMap(IpNetwork::address)
                 .filter(IpNetwork::isIpv4)
                 .map(IpNetwork::addressText)
                 .orElse(null);
-        boolean speaksOurWay = backend.flannelName().equals(annotations.get(Announcement.BACKEND_TYPE));
+        boolean speaksOurWay = backend.flannelName().equals(annotations.get(FlannelAnnotations.BACKEND_TYPE));
         if (podCidr == null || address == null || !speaksOurWay) {
             return Optional.empty();
         }
@@ -42,7 +42,7 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
         if (backend != OverlayConfig.Backend.VXLAN) {
             return Optional.of(new Peer(name, podCidr, address, ""));
         }
-        Matcher hardware = HARDWARE_ADDRESS.matcher(annotations.getOrDefault(Announcement.BACKEND_DATA, ""));
+        Matcher hardware = HARDWARE_ADDRESS.matcher(annotations.getOrDefault(FlannelAnnotations.BACKEND_DATA, ""));
         return hardware.find() ? Optional.of(new Peer(name, podCidr, address, hardware.group(1))) : Optional.empty();
     }
 }

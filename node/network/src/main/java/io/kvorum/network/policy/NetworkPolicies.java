@@ -115,7 +115,7 @@ public final class NetworkPolicies implements AutoCloseable {
     /**
      * Waits until the policies of this pod are enforced. The pod has an address but no running container yet.
      *
-     * @throws PoliciesNotInForce after a few seconds
+     * @throws PoliciesNotEnforced after a few seconds
      */
     public void awaitInForce(Pod pod, String address) {
         Optional<PolicyPod> seen = address.contains(":") ? Optional.empty() : PolicyPod.of(pod, address);
@@ -138,11 +138,11 @@ public final class NetworkPolicies implements AutoCloseable {
     private static void await(Starting own, String name) {
         try {
             if (!own.inForce().await(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new PoliciesNotInForce(name);
+                throw new PoliciesNotEnforced(name);
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
-            throw new PoliciesNotInForce(name);
+            throw new PoliciesNotEnforced(name);
         }
     }
 

@@ -5,7 +5,7 @@ import io.kvorum.client.LabelSelectors;
 import io.kvorum.model.Sha256;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftRuleset.ElementSet;
-import io.kvorum.network.policy.Allowance.Ports;
+import io.kvorum.network.policy.AllowedTraffic.Ports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -135,8 +135,8 @@ final class PolicyTable {
         RuleBudget ofNamespace =
                 budgets.computeIfAbsent(pod.namespace(), _ -> new RuleBudget(RuleBudget.PER_NAMESPACE));
         try {
-            List<Allowance> allowances = concerned.stream()
-                    .flatMap(policy -> Allowance.of(policy, direction, pod, view.pods(), ofPod).stream())
+            List<AllowedTraffic> allowances = concerned.stream()
+                    .flatMap(policy -> AllowedTraffic.of(policy, direction, pod, view.pods(), ofPod).stream())
                     .distinct()
                     .toList();
             verdicts.put(pod.address(), "jump " + portChain(direction, allowances, ofNamespace));
@@ -147,7 +147,7 @@ final class PolicyTable {
     }
 
     /** A chain that matches on the port and returns if the connection is allowed. */
-    private String portChain(Direction direction, List<Allowance> allowances, RuleBudget budget) {
+    private String portChain(Direction direction, List<AllowedTraffic> allowances, RuleBudget budget) {
         String name = direction.portChain + id(allowances);
         if (!chains.containsKey(name)) {
             List<String> lines = new ArrayList<>();

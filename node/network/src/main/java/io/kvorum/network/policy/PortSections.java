@@ -1,6 +1,6 @@
 package io.kvorum.network.policy;
 
-import io.kvorum.network.policy.Allowance.Ports;
+import io.kvorum.network.policy.AllowedTraffic.Ports;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +20,7 @@ final class PortSections {
     private PortSections() {}
 
     /** Only the sections that allow a peer that is not allowed on all ports. */
-    static List<Section> of(String protocol, List<Allowance> allowances, RuleBudget budget) {
+    static List<Section> of(String protocol, List<AllowedTraffic> allowances, RuleBudget budget) {
         List<Rule> rules = allowances.stream()
                 .flatMap(each -> each.ports().stream().map(ports -> new Rule(ports, each.peers())))
                 .filter(rule -> rule.ports().protocol().equals(protocol))
@@ -72,7 +72,7 @@ final class PortSections {
     }
 
     /** The peers that are allowed on all ports and protocols. */
-    static List<Peer> everywhere(List<Allowance> allowances) {
+    static List<Peer> everywhere(List<AllowedTraffic> allowances) {
         return allowances.stream()
                 .filter(each -> each.ports().isEmpty())
                 .flatMap(each -> each.peers().stream())

@@ -16,7 +16,7 @@ final class HealthChecks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
     private final String address;
-    private final SortedMap<Integer, HealthCheckDoor> doors = new TreeMap<>();
+    private final SortedMap<Integer, HealthCheckListener> doors = new TreeMap<>();
     /** One entry per listener. */
     private final Map<Integer, HealthCheck> current = new ConcurrentHashMap<>();
 
@@ -26,9 +26,10 @@ final class HealthChecks implements AutoCloseable {
 
     void serve(SortedMap<Integer, HealthCheck> wanted) {
         current.putAll(wanted);
-        Iterator<Map.Entry<Integer, HealthCheckDoor>> known = doors.entrySet().iterator();
+        Iterator<Map.Entry<Integer, HealthCheckListener>> known =
+                doors.entrySet().iterator();
         while (known.hasNext()) {
-            Map.Entry<Integer, HealthCheckDoor> each = known.next();
+            Map.Entry<Integer, HealthCheckListener> each = known.next();
             if (!wanted.containsKey(each.getKey())) {
                 each.getValue().close();
                 known.remove();
@@ -43,7 +44,9 @@ final class HealthChecks implements AutoCloseable {
             ServerSocket socket = new ServerSocket();
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address, port));
-            doors.put(port, new HealthCheckDoor(socket, () -> current.getOrDefault(port, new HealthCheck("", "", 0))));
+            doors.put(
+                    port,
+                    new HealthCheckListener(socket, () -> current.getOrDefault(port, new HealthCheck("", "", 0))));
         } catch (IOException taken) {
             LOG.atError()
                     .addKeyValue("port", port)
@@ -54,7 +57,7 @@ final class HealthChecks implements AutoCloseable {
 
     @Override
     public void close() {
-        doors.values().forEach(HealthCheckDoor::close);
+        doors.values().forEach(HealthCheckListener::close);
         doors.clear();
     }
 }

@@ -62,8 +62,8 @@ public final class ServiceProxy implements AutoCloseable {
     private @Nullable NftTable loaded;
 
     private FailFast failFast = FailFast.NONE;
-    private final RememberedFlows flows = new RememberedFlows();
-    private final NodeChecks nodeChecks;
+    private final ConntrackCleanup flows = new ConntrackCleanup();
+    private final NodeProber nodeChecks;
     private volatile boolean closed;
     private Thread worker = Thread.currentThread();
 
@@ -86,7 +86,7 @@ public final class ServiceProxy implements AutoCloseable {
         nodes.addIndex(BY_NODE, EndpointNodes::references);
         this.config = config;
         this.healthChecks = new HealthChecks(config.nodeAddress());
-        this.nodeChecks = new NodeChecks(() -> changed.offer(true));
+        this.nodeChecks = new NodeProber(() -> changed.offer(true));
     }
 
     private boolean hasEndpoints(@Nullable Node node) {

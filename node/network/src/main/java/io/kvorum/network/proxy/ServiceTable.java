@@ -37,7 +37,7 @@ final class ServiceTable {
             .thenComparing(ObjectKey::of);
 
     private final ProxyConfig node;
-    private final NearEndpoints near;
+    private final TopologyHints near;
     private final Predicate<Endpoint> answers;
 
     /**
@@ -46,7 +46,7 @@ final class ServiceTable {
      */
     ServiceTable(ProxyConfig node, Optional<String> zone, Predicate<Endpoint> answers) {
         this.node = node;
-        this.near = new NearEndpoints(node.nodeName(), zone);
+        this.near = new TopologyHints(node.nodeName(), zone);
         this.answers = answers;
     }
 

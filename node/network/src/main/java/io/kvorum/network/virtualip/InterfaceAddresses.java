@@ -33,7 +33,7 @@ final class InterfaceAddresses implements AutoCloseable {
         String attempt = "adding the address %s to an interface".formatted(address.getHostAddress());
         int errno = ask(message(RTM_NEWADDR, CREATE_OR_REPLACE, address, interfaceIndex, lifetimeSeconds), attempt);
         if (errno != 0) {
-            throw new KernelRefused(attempt, errno);
+            throw new KernelCallFailed(attempt, errno);
         }
     }
 
@@ -42,7 +42,7 @@ final class InterfaceAddresses implements AutoCloseable {
         String attempt = "removing the address %s from an interface".formatted(address.getHostAddress());
         int errno = ask(message(RTM_DELADDR, (short) 0, address, interfaceIndex, 0), attempt);
         if (errno != 0 && errno != EADDRNOTAVAIL) {
-            throw new KernelRefused(attempt, errno);
+            throw new KernelCallFailed(attempt, errno);
         }
     }
 

@@ -31,7 +31,7 @@ final class KernelSocket implements AutoCloseable {
             // Protocol 0 is NETLINK_ROUTE for netlink; for a packet socket it disables receiving.
             descriptor = calls.open(state, family);
             if (descriptor < 0) {
-                throw new KernelRefused("opening a socket of family " + family, (int) ERRNO.get(state, 0L));
+                throw new KernelCallFailed("opening a socket of family " + family, (int) ERRNO.get(state, 0L));
             }
         }
     }
@@ -56,7 +56,7 @@ final class KernelSocket implements AutoCloseable {
             MemorySegment address = to.length == 0 ? MemorySegment.NULL : arena.allocateFrom(ValueLayout.JAVA_BYTE, to);
             MemorySegment bytes = arena.allocateFrom(ValueLayout.JAVA_BYTE, message);
             if (calls.send(state, descriptor, bytes, address, to.length) < 0) {
-                throw new KernelRefused(attempt, (int) ERRNO.get(state, 0L));
+                throw new KernelCallFailed(attempt, (int) ERRNO.get(state, 0L));
             }
         }
     }
@@ -68,7 +68,7 @@ final class KernelSocket implements AutoCloseable {
             MemorySegment bytes = arena.allocate(LONGEST_ANSWER_BYTES);
             long length = calls.receive(state, descriptor, bytes);
             if (length < 0) {
-                throw new KernelRefused(attempt, (int) ERRNO.get(state, 0L));
+                throw new KernelCallFailed(attempt, (int) ERRNO.get(state, 0L));
             }
             return bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
         }

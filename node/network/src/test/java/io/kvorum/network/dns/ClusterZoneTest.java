@@ -13,7 +13,7 @@ import org.xbill.DNS.Type;
 
 class ClusterZoneTest {
     private final ClusterZone zone = new ClusterZone(
-            MemoryCluster.usual(),
+            FakeClusterView.usual(),
             Name.fromConstantString("cluster.local."),
             InetAddress.ofLiteral("10.43.0.10"),
             address -> IpNetwork.parse("10.42.0.0/16").contains(IpNetwork.of(address))

@@ -28,14 +28,14 @@ import org.xbill.DNS.Type;
 
 /** Tests DNS responses with ConfigMaps as users write them for K3s. */
 class CustomDnsTest {
-    private ForeignServer outside;
-    private ForeignServer branch;
+    private FakeUpstreamServer outside;
+    private FakeUpstreamServer branch;
     private CustomDns custom = CustomDns.NONE;
 
     @BeforeEach
     void start() throws IOException {
-        outside = new ForeignServer(false, Rcode.NOERROR);
-        branch = new ForeignServer(false, Rcode.NOERROR);
+        outside = new FakeUpstreamServer(false, Rcode.NOERROR);
+        branch = new FakeUpstreamServer(false, Rcode.NOERROR);
     }
 
     @AfterEach
@@ -58,14 +58,14 @@ class CustomDnsTest {
         return forwarderTo(branch);
     }
 
-    private static Forwarder forwarderTo(ForeignServer server) {
+    private static Forwarder forwarderTo(FakeUpstreamServer server) {
         return new Forwarder(
                 () -> List.of(server.address()), Duration.ofSeconds(5), InstantSource.system(), new Random(7));
     }
 
     private Message ask(String name, int type) throws IOException {
         var zone = new ClusterZone(
-                MemoryCluster.usual(),
+                FakeClusterView.usual(),
                 Name.fromConstantString("cluster.local."),
                 InetAddress.ofLiteral("10.43.0.10"),
                 address -> false);
@@ -114,7 +114,7 @@ class CustomDnsTest {
                 .extracting(Record::rdataToString)
                 .containsExactly("nas.home.example.");
         assertThat(addresses("web.shop.svc.cluster.local")).containsExactly("10.43.0.7");
-        assertThat(addresses("www.example.org")).containsExactly(ForeignServer.ANSWER);
+        assertThat(addresses("www.example.org")).containsExactly(FakeUpstreamServer.ANSWER);
     }
 
     @Test
@@ -130,7 +130,7 @@ class CustomDnsTest {
 
         assertThat(addresses("till.shop.example")).containsExactly("10.20.30.41");
         assertThat(ask("other.shop.example", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-        assertThat(addresses("www.example.org")).containsExactly(ForeignServer.ANSWER);
+        assertThat(addresses("www.example.org")).containsExactly(FakeUpstreamServer.ANSWER);
     }
 
     @Test
@@ -188,7 +188,7 @@ class CustomDnsTest {
                 """);
 
         assertThat(addresses("photos.home.example")).containsExactly("192.168.1.10");
-        assertThat(addresses("home.example")).containsExactly(ForeignServer.ANSWER);
+        assertThat(addresses("home.example")).containsExactly(FakeUpstreamServer.ANSWER);
         assertThat(addresses("17.ip.example")).containsExactly("10.0.0.17");
         assertThat(ask("photos.home.example", Type.AAAA).getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(addresses("web.shop.svc.cluster.local")).containsExactly("10.43.0.7");
@@ -234,7 +234,7 @@ class CustomDnsTest {
                 .containsExactly("10 till.shop.example.");
         assertThat(ask("floor.shop.example", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(ask("other.shop.example", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-        assertThat(addresses("www.example.org")).containsExactly(ForeignServer.ANSWER);
+        assertThat(addresses("www.example.org")).containsExactly(FakeUpstreamServer.ANSWER);
     }
 
     @Test
@@ -260,7 +260,7 @@ class CustomDnsTest {
         String name = "a".repeat(60) + "-.busy.example";
 
         assertThat(assertTimeoutPreemptively(Duration.ofSeconds(20), () -> addresses(name)))
-                .containsExactly(ForeignServer.ANSWER);
+                .containsExactly(FakeUpstreamServer.ANSWER);
     }
 
     @Test

@@ -35,18 +35,18 @@ import org.xbill.DNS.Type;
 
 /** The server over real sockets on the loopback. */
 class DnsServerTest {
-    private final MemoryCluster cluster = MemoryCluster.usual();
-    private ForeignServer silent;
-    private ForeignServer refusing;
-    private ForeignServer knowing;
+    private final FakeClusterView cluster = FakeClusterView.usual();
+    private FakeUpstreamServer silent;
+    private FakeUpstreamServer refusing;
+    private FakeUpstreamServer knowing;
     private DnsServer server;
     private volatile CustomDns custom = CustomDns.NONE;
 
     @BeforeEach
     void start() throws IOException {
-        silent = new ForeignServer(true, Rcode.NOERROR);
-        refusing = new ForeignServer(false, Rcode.REFUSED);
-        knowing = new ForeignServer(false, Rcode.NOERROR);
+        silent = new FakeUpstreamServer(true, Rcode.NOERROR);
+        refusing = new FakeUpstreamServer(false, Rcode.REFUSED);
+        knowing = new FakeUpstreamServer(false, Rcode.NOERROR);
         var zone = new ClusterZone(
                 cluster,
                 Name.fromConstantString("cluster.local."),
@@ -122,8 +122,8 @@ class DnsServerTest {
     void otherNamesAreForwardedToAResponsiveServerAndCached() throws IOException {
         Message query = query("www.example.org.", Type.A);
 
-        assertThat(addresses(udp(query))).containsExactly(ForeignServer.ANSWER);
-        assertThat(addresses(udp(query))).containsExactly(ForeignServer.ANSWER);
+        assertThat(addresses(udp(query))).containsExactly(FakeUpstreamServer.ANSWER);
+        assertThat(addresses(udp(query))).containsExactly(FakeUpstreamServer.ANSWER);
 
         assertThat(knowing.questions()).isEqualTo(1);
         assertThat(refusing.questions()).isEqualTo(1);
@@ -134,7 +134,7 @@ class DnsServerTest {
         Message outside = udp(query("docs.shop.svc.cluster.local.", Type.A));
         assertThat(outside.getSection(Section.ANSWER).getFirst().rdataToString())
                 .isEqualTo("docs.example.org.");
-        assertThat(addresses(outside)).containsExactly(ForeignServer.ANSWER);
+        assertThat(addresses(outside)).containsExactly(FakeUpstreamServer.ANSWER);
 
         assertThat(addresses(udp(query("alias.shop.svc.cluster.local.", Type.A))))
                 .containsExactly("10.43.0.7");
@@ -170,7 +170,8 @@ class DnsServerTest {
             Message denied = resolver.send(query("nothing.shop.svc.cluster.local.", Type.A));
             assertThat(denied.getRcode()).isEqualTo(Rcode.NXDOMAIN);
             assertThat(denied.getOPT().getVersion()).isZero();
-            assertThat(addresses(resolver.send(query("example.org.", Type.A)))).containsExactly(ForeignServer.ANSWER);
+            assertThat(addresses(resolver.send(query("example.org.", Type.A))))
+                    .containsExactly(FakeUpstreamServer.ANSWER);
         }
     }
 

@@ -40,7 +40,7 @@ final class OverlayDriver {
         return new NodeBuilder()
                 .withNewMetadata()
                 .withName(words[0])
-                .withAnnotations(Announcement.of(config, words[3]))
+                .withAnnotations(FlannelAnnotations.of(config, words[3]))
                 .endMetadata()
                 .withNewSpec()
                 .withPodCIDR(words[1])

@@ -71,7 +71,7 @@ class PeerRoutesTest {
         Node node = new NodeBuilder()
                 .withNewMetadata()
                 .withName("h2")
-                .withAnnotations(Announcement.of(config, "02:00:00:00:00:02"))
+                .withAnnotations(FlannelAnnotations.of(config, "02:00:00:00:00:02"))
                 .endMetadata()
                 .withNewSpec()
                 .withPodCIDR("10.42.1.0/24")
@@ -80,7 +80,7 @@ class PeerRoutesTest {
 
         assertThat(Peer.of(node, Backend.VXLAN)).contains(H2);
         assertThat(Peer.of(node, Backend.HOST_GATEWAY)).isEmpty();
-        assertThat(Announcement.patch(Announcement.of(config, "02:00:00:00:00:02")))
+        assertThat(FlannelAnnotations.patch(FlannelAnnotations.of(config, "02:00:00:00:00:02")))
                 .contains("\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"02:00:00:00:00:02\\\"}\"");
     }
 
@@ -89,8 +89,8 @@ class PeerRoutesTest {
         Node node = new NodeBuilder()
                 .withNewMetadata()
                 .withName("h2")
-                .addToAnnotations(Announcement.BACKEND_TYPE, "host-gw")
-                .addToAnnotations(Announcement.PUBLIC_ADDRESS, "192.0.2.12\nroute flush all")
+                .addToAnnotations(FlannelAnnotations.BACKEND_TYPE, "host-gw")
+                .addToAnnotations(FlannelAnnotations.PUBLIC_ADDRESS, "192.0.2.12\nroute flush all")
                 .endMetadata()
                 .withNewSpec()
                 .withPodCIDR("10.42.1.0/24")

@@ -2,7 +2,7 @@ package io.kvorum.network.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.network.policy.Allowance.Ports;
+import io.kvorum.network.policy.AllowedTraffic.Ports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +16,8 @@ class PortSectionsTest {
     private static final Peer A = new Peer.Block("10.0.0.1/32", List.of());
     private static final Peer B = new Peer.Block("10.0.0.2/32", List.of());
 
-    private static Allowance at(String protocol, int first, int last, Peer peer) {
-        return new Allowance(Optional.of(new Ports(protocol, first, last)), List.of(peer));
+    private static AllowedTraffic at(String protocol, int first, int last, Peer peer) {
+        return new AllowedTraffic(Optional.of(new Ports(protocol, first, last)), List.of(peer));
     }
 
     @Test
@@ -31,7 +31,7 @@ class PortSectionsTest {
 
     @Test
     void aPeerAllowedOnAllPortsNeedsNoSection() {
-        assertThat(sections("tcp", List.of(new Allowance(Optional.empty(), List.of(A)), at("tcp", 80, 80, A))))
+        assertThat(sections("tcp", List.of(new AllowedTraffic(Optional.empty(), List.of(A)), at("tcp", 80, 80, A))))
                 .isEmpty();
     }
 
@@ -40,13 +40,13 @@ class PortSectionsTest {
     void eachPortHasThePeersOfAllItsRules() {
         var random = new Random(3);
         for (int round = 0; round < 300; round++) {
-            List<Allowance> allowances = new ArrayList<>();
+            List<AllowedTraffic> allowances = new ArrayList<>();
             for (int i = random.nextInt(8); i > 0; i--) {
                 int first = random.nextInt(12);
                 Peer peer = new Peer.Block("10.0.0." + random.nextInt(4) + "/32", List.of());
                 allowances.add(
                         random.nextInt(8) == 0
-                                ? new Allowance(Optional.empty(), List.of(peer))
+                                ? new AllowedTraffic(Optional.empty(), List.of(peer))
                                 : at("tcp", first, first + random.nextInt(6), peer));
             }
             List<PortSections.Section> sections = sections("tcp", allowances);
@@ -69,7 +69,7 @@ class PortSectionsTest {
         }
     }
 
-    private static List<PortSections.Section> sections(String protocol, List<Allowance> allowances) {
+    private static List<PortSections.Section> sections(String protocol, List<AllowedTraffic> allowances) {
         return PortSections.of(protocol, allowances, new RuleBudget(RuleBudget.PER_NAMESPACE));
     }
 }

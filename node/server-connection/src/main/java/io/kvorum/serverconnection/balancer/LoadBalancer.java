@@ -41,7 +41,7 @@ public final class LoadBalancer implements AutoCloseable {
     /** Guarded by this. */
     private final Map<ServerAddress, Upstream> upstreams = new TreeMap<>();
 
-    private final Set<Passage> passages = ConcurrentHashMap.newKeySet();
+    private final Set<ProxiedConnection> passages = ConcurrentHashMap.newKeySet();
     private final Semaphore slots;
     private final ServerSocket door;
     private volatile boolean closed;
@@ -210,7 +210,7 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     private void carry(Socket client) {
-        try (var passage = new Passage(client, config.patience())) {
+        try (var passage = new ProxiedConnection(client, config.patience())) {
             passages.add(passage);
             if (!closed) {
                 passage.run(this::candidates);
@@ -235,6 +235,6 @@ public final class LoadBalancer implements AutoCloseable {
             LOG.atDebug().setCause(failure).log("failed to close the load balancer's listener");
         }
         all.forEach(Upstream::remove);
-        passages.forEach(Passage::close);
+        passages.forEach(ProxiedConnection::close);
     }
 }

@@ -34,7 +34,7 @@ final class Upstream {
     private final ServerAddress address;
     private final long rank;
     private final Duration steady;
-    private final Set<Passage> passages = ConcurrentHashMap.newKeySet();
+    private final Set<ProxiedConnection> passages = ConcurrentHashMap.newKeySet();
     private final CountDownLatch removed = new CountDownLatch(1);
     private volatile boolean lastResort;
     private Standing standing = Standing.UNKNOWN;
@@ -127,7 +127,7 @@ final class Upstream {
     }
 
     /** Returns false if the server has failed meanwhile; the connection then tries another one. */
-    boolean admit(Passage passage) {
+    boolean admit(ProxiedConnection passage) {
         passages.add(passage);
         if (removed.getCount() == 0) {
             passages.remove(passage);
@@ -136,13 +136,13 @@ final class Upstream {
         return true;
     }
 
-    void leave(Passage passage) {
+    void leave(ProxiedConnection passage) {
         passages.remove(passage);
     }
 
     /** Closes its connections, so that clients reconnect now instead of after minutes. */
     private void cut() {
-        passages.forEach(Passage::close);
+        passages.forEach(ProxiedConnection::close);
     }
 
     void remove() {

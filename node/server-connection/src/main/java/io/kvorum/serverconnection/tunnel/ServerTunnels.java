@@ -2,7 +2,7 @@ package io.kvorum.serverconnection.tunnel;
 
 import io.kvorum.serverconnection.balancer.ServerAddress;
 import io.kvorum.tunnel.Tunnel;
-import io.kvorum.tunnel.Wire;
+import io.kvorum.tunnel.TunnelTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -115,9 +115,9 @@ public final class ServerTunnels implements AutoCloseable {
         }
 
         private void serveOnce() {
-            try (Socket wire = Opening.open(tls, server.resolve(), server.authority(), CONNECT, random)) {
+            try (Socket wire = TunnelHandshake.open(tls, server.resolve(), server.authority(), CONNECT, random)) {
                 var fresh = new Tunnel(
-                        new Wire(wire.getInputStream(), wire.getOutputStream(), true, wire),
+                        new TunnelTransport(wire.getInputStream(), wire.getOutputStream(), true, wire),
                         ServerTunnels.this::dial,
                         random);
                 if (take(fresh)) {

@@ -30,10 +30,10 @@ class LoadBalancerTest {
             Duration.ofMillis(20),
             Duration.ofMillis(300));
 
-    private final List<ToyServer> servers = new ArrayList<>();
+    private final List<FakeServer> servers = new ArrayList<>();
     private final List<AutoCloseable> open = new ArrayList<>();
-    private ToyServer one;
-    private ToyServer two;
+    private FakeServer one;
+    private FakeServer two;
 
     @TempDir
     private Path folder;
@@ -51,8 +51,8 @@ class LoadBalancerTest {
         }
     }
 
-    private ToyServer server(String name) {
-        var server = new ToyServer(name);
+    private FakeServer server(String name) {
+        var server = new FakeServer(name);
         servers.add(server);
         open.add(server);
         return server;
@@ -99,8 +99,8 @@ class LoadBalancerTest {
     void aRecoveredServerGetsNewConnectionsOnceItIsStable() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(one.address(), two.address()));
-        ToyServer preferred = ask(balancer).equals("one") ? one : two;
-        ToyServer other = preferred.equals(one) ? two : one;
+        FakeServer preferred = ask(balancer).equals("one") ? one : two;
+        FakeServer other = preferred.equals(one) ? two : one;
         until(() -> standing(balancer, other).equals("SERVING"));
         preferred.die();
         until(() -> standing(balancer, preferred).equals("FAILED"));
@@ -132,7 +132,7 @@ class LoadBalancerTest {
         LoadBalancer before = balancer(one.url());
         before.servers(List.of(two.address(), server("three").address()));
         before.close();
-        servers.stream().filter(each -> !each.equals(one)).forEach(ToyServer::die);
+        servers.stream().filter(each -> !each.equals(one)).forEach(FakeServer::die);
 
         assertThat(ask(balancer(one.url()))).isEqualTo("one");
     }
@@ -264,7 +264,7 @@ class LoadBalancerTest {
         return servers.stream().anyMatch(each -> each.isServing(address));
     }
 
-    private static String standing(LoadBalancer balancer, ToyServer server) {
+    private static String standing(LoadBalancer balancer, FakeServer server) {
         return balancer.known().stream()
                 .filter(each -> each.server().equals(server.address()))
                 .map(LoadBalancer.Known::standing)

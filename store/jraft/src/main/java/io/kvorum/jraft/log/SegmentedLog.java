@@ -1,6 +1,6 @@
 package io.kvorum.jraft.log;
 
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.model.Invariant;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public final class SegmentedLog implements Closeable {
 
     private final Path folder;
     private final LogSizes sizes;
-    private final RoomWatch watch;
+    private final DiskFullListener watch;
     /** Guards the index of segments and entries; never held across I/O. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
@@ -42,7 +42,7 @@ public final class SegmentedLog implements Closeable {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
     private @Nullable IOException broken;
 
-    private SegmentedLog(Path folder, LogSizes sizes, RoomWatch watch) {
+    private SegmentedLog(Path folder, LogSizes sizes, DiskFullListener watch) {
         this.watch = watch;
         this.folder = folder;
         this.sizes = sizes;
@@ -56,11 +56,11 @@ public final class SegmentedLog implements Closeable {
      * @throws UncheckedIOException if the files cannot be read or written
      */
     public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found) {
-        return open(folder, sizes, found, RoomWatch.NONE);
+        return open(folder, sizes, found, DiskFullListener.NONE);
     }
 
     /** @param watch decides what to do when the disk is full */
-    public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found, RoomWatch watch) {
+    public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found, DiskFullListener watch) {
         var log = new SegmentedLog(folder, sizes, watch);
         try {
             Files.createDirectories(folder);
@@ -254,7 +254,7 @@ public final class SegmentedLog implements Closeable {
                 segments.lastEntry().getValue().forgetAfter(lastKept);
             });
             gone.forEach(Segment::delete);
-            Folders.sync(folder);
+            Directories.sync(folder);
             segments.lastEntry().getValue().cutTail();
         });
     }
@@ -272,7 +272,7 @@ public final class SegmentedLog implements Closeable {
                     segment.delete();
                 }
             }
-            Folders.sync(folder);
+            Directories.sync(folder);
         });
     }
 

@@ -2,8 +2,8 @@ package io.kvorum.jraft.transfer;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
-import io.kvorum.files.Folders;
-import io.kvorum.jraft.log.RoomWatch;
+import io.kvorum.files.Directories;
+import io.kvorum.jraft.log.DiskFullListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -71,8 +71,8 @@ public final class IncomingState {
             }
             return files;
         } catch (IOException e) {
-            if (RoomWatch.isShortage(e)) {
-                Folders.delete(directory); // the log needs the space more
+            if (DiskFullListener.isShortage(e)) {
+                Directories.delete(directory); // the log needs the space more
             }
             throw e;
         } finally {
@@ -90,7 +90,7 @@ public final class IncomingState {
             String content = file.hasChecksum() ? "%08x".formatted(Long.parseLong(file.getChecksum(), 16)) : UNCHECKED;
             files.put(name, directory.resolve(files.size() + "-" + StateFiles.length(file) + "-" + content));
         }
-        for (String name : Folders.names(directory)) {
+        for (String name : Directories.names(directory)) {
             if (name.endsWith(UNCHECKED) || !files.containsValue(directory.resolve(name))) {
                 Files.delete(directory.resolve(name));
             }
@@ -141,7 +141,7 @@ public final class IncomingState {
         }
         try {
             if (download == downloads) {
-                Folders.delete(directory);
+                Directories.delete(directory);
             }
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("directory", directory).setCause(e).log("failed to delete an unfinished download");

@@ -1,7 +1,7 @@
 package io.kvorum.jraft.transfer;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.StateMachine;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public final class OutgoingState {
         this.directory = directory;
         this.machine = machine;
         this.timers = timers;
-        Folders.delete(directory);
+        Directories.delete(directory);
     }
 
     /** Returns a copy, possibly unfinished, that includes the entry with this index. The caller releases it. */
@@ -138,7 +138,7 @@ public final class OutgoingState {
 
         private void delete() {
             try {
-                Folders.delete(path);
+                Directories.delete(path);
             } catch (IOException e) {
                 LOG.atWarn().addKeyValue("directory", path).setCause(e).log("failed to delete a copy of the state");
             }

@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
-import io.kvorum.files.Folders;
+import io.kvorum.files.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -96,7 +96,7 @@ public final class SnapshotDownload extends SnapshotCopier {
                 Files.move(file.getValue(), target);
                 writer.addFile(file.getKey(), listing.getFileMeta(file.getKey()));
             }
-            Folders.syncAll(directory);
+            Directories.syncAll(directory);
             writer.saveMeta(listing.getMeta());
             writer.reset();
         }

@@ -149,7 +149,7 @@ public final class PeerClient implements RpcClient {
                 ? beforeEntries.apply(append)
                 : (Message) request;
         PeerLink link = link(endpoint);
-        ask(link, message, Duration.ofMillis(timeoutMs), new Answer() {
+        ask(link, message, Duration.ofMillis(timeoutMs), new ResponseCallback() {
             @Override
             public void arrived(Message answer) {
                 if (message instanceof AppendEntriesRequest append
@@ -160,8 +160,8 @@ public final class PeerClient implements RpcClient {
             }
 
             @Override
-            public void failed(AskFailed failure) {
-                RemotingException cause = failure.reach() == AskFailed.Reach.TIMED_OUT
+            public void failed(RequestFailed failure) {
+                RemotingException cause = failure.reach() == RequestFailed.Reach.TIMED_OUT
                         ? new InvokeTimeoutException(failure.getMessage())
                         : new RemotingException(failure.getMessage());
                 executor.execute(() -> callback.complete(null, cause));
@@ -174,17 +174,17 @@ public final class PeerClient implements RpcClient {
         link(peer.getEndpoint()).awaitFirst(atMost);
     }
 
-    /** Sends a Kvorum-specific request to a peer. The future completes with the response or an {@link AskFailed}. */
+    /** Sends a Kvorum-specific request to a peer. The future completes with the response or an {@link RequestFailed}. */
     public CompletableFuture<Message> ask(PeerId peer, Message request, Duration timeout) {
         var answered = new CompletableFuture<Message>();
-        ask(link(peer.getEndpoint()), request, timeout, new Answer() {
+        ask(link(peer.getEndpoint()), request, timeout, new ResponseCallback() {
             @Override
             public void arrived(Message answer) {
                 surely(() -> answered.complete(answer));
             }
 
             @Override
-            public void failed(AskFailed failure) {
+            public void failed(RequestFailed failure) {
                 surely(() -> answered.completeExceptionally(failure));
             }
         });
@@ -240,7 +240,7 @@ public final class PeerClient implements RpcClient {
         return link.isReady() && !link.hasAppendsUnderWay();
     }
 
-    private void ask(PeerLink link, Message request, Duration timeout, Answer answer) {
+    private void ask(PeerLink link, Message request, Duration timeout, ResponseCallback answer) {
         link.ask(request, System.nanoTime() + timeout.toNanos(), answer);
         sweepSoon();
     }

@@ -102,12 +102,12 @@ final class PeerLink {
         var _ = firstTried.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    void ask(Message request, long deadlineNanos, Answer answer) {
+    void ask(Message request, long deadlineNanos, ResponseCallback answer) {
         Attempt attempt = current.get();
         if (attempt == null || !attempt.isReady()) {
             connect();
             traffic.failed();
-            answer.failed(new AskFailed(AskFailed.Reach.NOT_SENT, lastFailure));
+            answer.failed(new RequestFailed(RequestFailed.Reach.NOT_SENT, lastFailure));
             return;
         }
         Lane lane = MessageType.laneOf(request);

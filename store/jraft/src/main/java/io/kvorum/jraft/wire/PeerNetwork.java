@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.kvorum.jraft.threads.UrgentThreads;
+import io.kvorum.jraft.threads.PriorityThreads;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.PeerTraffic;
 import io.netty.buffer.ByteBufAllocator;
@@ -43,7 +43,7 @@ public final class PeerNetwork implements AutoCloseable {
     private final MemberId self;
     private final InetSocketAddress bind;
     private final AddressBook addresses;
-    private final ClusterName cluster;
+    private final StoredClusterId cluster;
     private final Authentication authentication;
     private final Optional<SslContext> clientTls;
     private final Optional<SslContext> serverTls;
@@ -59,7 +59,7 @@ public final class PeerNetwork implements AutoCloseable {
             PeerSecurity security,
             ScheduledExecutorService timers,
             AddressBook addresses,
-            ClusterName cluster) {
+            StoredClusterId cluster) {
         this.addresses = addresses;
         this.cluster = cluster;
         if (security instanceof PeerSecurity.PlainOnLoopback
@@ -74,7 +74,7 @@ public final class PeerNetwork implements AutoCloseable {
         this.serverTls = authentication.forServer();
         this.timers = timers;
         this.loops = new MultiThreadIoEventLoopGroup(
-                2, UrgentThreads.by(new DefaultThreadFactory("peer-network", true)), NioIoHandler.newFactory());
+                2, PriorityThreads.by(new DefaultThreadFactory("peer-network", true)), NioIoHandler.newFactory());
         // A full queue results in a "busy" response. Eight threads, because an InstallSnapshot occupies one until it
         // finishes.
         this.workers = new ThreadPoolExecutor(
@@ -83,7 +83,7 @@ public final class PeerNetwork implements AutoCloseable {
                 30,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(4096),
-                UrgentThreads.by(
+                PriorityThreads.by(
                         Thread.ofPlatform().daemon().name("peer-request-", 0).factory()));
         workers.allowCoreThreadTimeOut(true);
     }
@@ -92,7 +92,7 @@ public final class PeerNetwork implements AutoCloseable {
         return addresses;
     }
 
-    ClusterName cluster() {
+    StoredClusterId cluster() {
         return cluster;
     }
 

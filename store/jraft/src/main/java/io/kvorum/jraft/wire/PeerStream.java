@@ -55,7 +55,7 @@ final class PeerStream {
         void quiet();
     }
 
-    private record Pending(Answer answer, long askedNanos, long timeoutNanos, boolean isAppend) {}
+    private record Pending(ResponseCallback answer, long askedNanos, long timeoutNanos, boolean isAppend) {}
 
     private final ClientCall<Frame, Frame> call;
     private final TrafficCounter traffic;
@@ -95,7 +95,7 @@ final class PeerStream {
         return lastMessageNanos;
     }
 
-    void ask(Message request, long deadlineNanos, Answer answer) {
+    void ask(Message request, long deadlineNanos, ResponseCallback answer) {
         long id = ids.incrementAndGet();
         if (request instanceof RpcRequests.AppendEntriesRequest) {
             appends.incrementAndGet();
@@ -106,7 +106,7 @@ final class PeerStream {
         pending.put(id, new Pending(answer, now, deadlineNanos - now + transferNanos, isAppend));
         String refused = send(new Frame(id, request));
         if (refused != null) {
-            fail(id, AskFailed.Reach.NOT_SENT, refused);
+            fail(id, RequestFailed.Reach.NOT_SENT, refused);
         }
     }
 
@@ -202,7 +202,7 @@ final class PeerStream {
             } else if (take(next.getKey()) != null) {
                 dropWaiting(next.getKey());
                 silentTimeouts.incrementAndGet();
-                request.answer().failed(new AskFailed(AskFailed.Reach.TIMED_OUT, "no response in time"));
+                request.answer().failed(new RequestFailed(RequestFailed.Reach.TIMED_OUT, "no response in time"));
             }
         }
         return !pending.isEmpty();
@@ -233,21 +233,21 @@ final class PeerStream {
             lock.unlock();
         }
         for (Frame frame : unsent) {
-            fail(frame.id(), AskFailed.Reach.NOT_SENT, reason);
+            fail(frame.id(), RequestFailed.Reach.NOT_SENT, reason);
         }
         for (Long id : pending.keySet()) {
-            fail(id, AskFailed.Reach.MAYBE_SENT, reason);
+            fail(id, RequestFailed.Reach.MAYBE_SENT, reason);
         }
         listener.closed(reason);
     }
 
-    private void fail(Long id, AskFailed.Reach reach, String reason) {
+    private void fail(Long id, RequestFailed.Reach reach, String reason) {
         Pending asked = take(id);
         if (asked != null) {
-            if (reach == AskFailed.Reach.NOT_SENT) {
+            if (reach == RequestFailed.Reach.NOT_SENT) {
                 traffic.failed();
             }
-            asked.answer().failed(new AskFailed(reach, reason));
+            asked.answer().failed(new RequestFailed(reach, reason));
         }
     }
 

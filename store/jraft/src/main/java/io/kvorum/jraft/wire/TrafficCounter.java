@@ -2,13 +2,13 @@ package io.kvorum.jraft.wire;
 
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
-import io.kvorum.raft.Durations;
+import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.PeerTraffic;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the traffic between this member and one peer, in both directions. Thread-safe. */
 final class TrafficCounter {
-    private final Durations roundTrips = Durations.ofRoundTrip();
+    private final DurationHistogram roundTrips = DurationHistogram.ofRoundTrip();
     private final LongAdder sentBytes = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder failures = new LongAdder();

@@ -51,7 +51,7 @@ class PeerClientTest {
                 new PeerSecurity.PlainOnLoopback(),
                 timers,
                 new AddressBook(folder.resolve("addresses-" + member.id()), member.id(), member.peerAddress()),
-                new ClusterName(folder.resolve("cluster-" + member.id()), 7, List.of(here, there)));
+                new StoredClusterId(folder.resolve("cluster-" + member.id()), 7, List.of(here, there)));
     }
 
     private static final class Echo implements RpcProcessor<PingRequest> {

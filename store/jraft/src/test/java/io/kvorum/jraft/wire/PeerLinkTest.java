@@ -38,7 +38,7 @@ class PeerLinkTest {
                     new PeerSecurity.PlainOnLoopback(),
                     timers,
                     new AddressBook(folder.resolve("addresses"), new MemberId(1), here),
-                    new ClusterName(folder.resolve("cluster"), 7, List.of(there)));
+                    new StoredClusterId(folder.resolve("cluster"), 7, List.of(there)));
             PeerLink link = new PeerLink(network, PeerName.of(there), Duration.ofMillis(300), () -> {}, () -> {});
 
             link.awaitFirst(Duration.ofSeconds(20));
@@ -61,7 +61,7 @@ class PeerLinkTest {
                         new PeerSecurity.PlainOnLoopback(),
                         timers,
                         new AddressBook(folder.resolve("addresses"), new MemberId(1), here),
-                        new ClusterName(folder.resolve("cluster"), 7, List.of(there)))) {
+                        new StoredClusterId(folder.resolve("cluster"), 7, List.of(there)))) {
             Function<InetSocketAddress, ManagedChannel> failing = _ -> {
                 throw new IllegalStateException("call was cancelled");
             };
@@ -75,14 +75,14 @@ class PeerLinkTest {
 
     private static String refusalOf(PeerLink link) throws Exception {
         var refused = new CompletableFuture<String>();
-        link.ask(PingRequest.getDefaultInstance(), System.nanoTime(), new Answer() {
+        link.ask(PingRequest.getDefaultInstance(), System.nanoTime(), new ResponseCallback() {
             @Override
             public void arrived(Message answer) {
                 refused.complete("answered");
             }
 
             @Override
-            public void failed(AskFailed failure) {
+            public void failed(RequestFailed failure) {
                 refused.complete(String.valueOf(failure.getMessage()));
             }
         });

@@ -86,14 +86,14 @@ class PeerStreamTest {
     }
 
     private void ask(PeerStream stream, Message request) {
-        stream.ask(request, System.nanoTime(), new Answer() {
+        stream.ask(request, System.nanoTime(), new ResponseCallback() {
             @Override
             public void arrived(Message answer) {
                 outcomes.add("answered");
             }
 
             @Override
-            public void failed(AskFailed failure) {
+            public void failed(RequestFailed failure) {
                 outcomes.add(failure.reach().toString());
             }
         });

@@ -4,8 +4,8 @@ import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.RevisionKey;
 import io.kvorum.snapshot.EtcdBucket;
-import io.kvorum.snapshot.SnapshotFacts;
 import io.kvorum.snapshot.SnapshotFile;
+import io.kvorum.snapshot.SnapshotMeta;
 import io.kvorum.snapshot.SnapshotStatus;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 public record Inspection(
         SnapshotStatus status,
-        SnapshotFacts facts,
+        SnapshotMeta facts,
         String clusterUid,
         SortedMap<String, Long> objects,
         long otherKeys,

@@ -24,7 +24,7 @@ public final class PlainSnapshot implements AutoCloseable {
         }
         try {
             Path plain = file.resolveSibling(
-                    "." + file.getFileName() + "-" + ProcessHandle.current().pid() + Folder.PART);
+                    "." + file.getFileName() + "-" + ProcessHandle.current().pid() + CatalogueDirectory.PART);
             Files.deleteIfExists(plain);
             try {
                 ZipArchive.unpack(file, plain, Files.getFileStore(file).getUsableSpace());

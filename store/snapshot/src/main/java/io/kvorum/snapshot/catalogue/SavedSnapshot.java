@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param particulars empty for a file that this server did not save
  */
 public record SavedSnapshot(
-        SnapshotName name, Path file, long sizeBytes, Instant createdAt, Optional<Particulars> particulars)
+        SnapshotName name, Path file, long sizeBytes, Instant createdAt, Optional<SnapshotDetails> particulars)
         implements NamedSnapshot {
     /** The location in K3s's format. */
     public String location() {

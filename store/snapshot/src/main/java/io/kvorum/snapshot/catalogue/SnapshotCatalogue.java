@@ -23,13 +23,13 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class SnapshotCatalogue {
     private final Path path;
-    private final Folder folder;
+    private final CatalogueDirectory folder;
     /** Held across the disk's work: two saves at a time would only slow each other down. */
     private final ReentrantLock saving = new ReentrantLock();
 
     public SnapshotCatalogue(Path folder) {
         this.path = folder;
-        this.folder = Folder.of(folder);
+        this.folder = CatalogueDirectory.of(folder);
     }
 
     public Path folder() {
@@ -39,20 +39,20 @@ public final class SnapshotCatalogue {
     /**
      * Writes the content, verifies it, and only then gives it its final name.
      *
-     * @throws SaveBusy if another save is in progress
+     * @throws SaveInProgress if another save is in progress
      * @throws SnapshotDamaged if the file differs from what was written
      * @throws SnapshotInaccessible on an I/O error
      */
-    public SavedSnapshot save(SaveOrder order, SnapshotContent content, Instant now, SaveProgress progress) {
+    public SavedSnapshot save(SaveOptions order, SnapshotContent content, Instant now, SaveProgress progress) {
         if (!saving.tryLock()) {
-            throw new SaveBusy();
+            throw new SaveInProgress();
         }
         try {
             folder.create();
             folder.sweep(order.node(), now);
             SnapshotName name = freeName(order, now);
-            Path part = path.resolve(name.text() + ".db" + Folder.PART);
-            Path zip = path.resolve(name.text() + Folder.PART);
+            Path part = path.resolve(name.text() + ".db" + CatalogueDirectory.PART);
+            Path zip = path.resolve(name.text() + CatalogueDirectory.PART);
             try {
                 Inspection seen = write(part, content, progress);
                 if (order.isCompressed()) {
@@ -62,7 +62,7 @@ public final class SnapshotCatalogue {
                 folder.publish(
                         order.isCompressed() ? zip : part,
                         name,
-                        Particulars.of(order.node(), takenAt, order.tokenHash(), seen));
+                        SnapshotDetails.of(order.node(), takenAt, order.tokenHash(), seen));
                 return read(path.resolve(name.text())).orElseThrow();
             } finally {
                 Files.deleteIfExists(part);
@@ -76,7 +76,7 @@ public final class SnapshotCatalogue {
     }
 
     /** A second snapshot within one second is named after the next second. */
-    private SnapshotName freeName(SaveOrder order, Instant now) {
+    private SnapshotName freeName(SaveOptions order, Instant now) {
         Instant at = now;
         SnapshotName name = SnapshotName.of(order.prefix(), order.node(), at, order.isCompressed());
         while (Files.exists(path.resolve(name.text()))) {
@@ -115,7 +115,7 @@ public final class SnapshotCatalogue {
         String entry = name.text().substring(0, name.text().length() - SnapshotName.COMPRESSED.length());
         ZipArchive.pack(plain, entry, zip, done -> progress.reached(Step.COMPRESSING, done));
         long bytes = Files.size(plain);
-        Path again = plain.resolveSibling(plain.getFileName() + ".again" + Folder.PART);
+        Path again = plain.resolveSibling(plain.getFileName() + ".again" + CatalogueDirectory.PART);
         try {
             ZipArchive.unpack(zip, again, bytes);
             long differs = Files.mismatch(plain, again);
@@ -145,10 +145,10 @@ public final class SnapshotCatalogue {
     private Optional<SavedSnapshot> read(Path file) throws IOException {
         try {
             var name = new SnapshotName(file.getFileName().toString());
-            Optional<Particulars> particulars = folder.particulars(name.text());
+            Optional<SnapshotDetails> particulars = folder.particulars(name.text());
             Instant changedAt = Files.getLastModifiedTime(file).toInstant();
             Instant createdAt =
-                    particulars.map(Particulars::takenAt).or(name::takenAt).orElse(changedAt);
+                    particulars.map(SnapshotDetails::takenAt).or(name::takenAt).orElse(changedAt);
             return Optional.of(new SavedSnapshot(name, file, Files.size(file), createdAt, particulars));
         } catch (NoSuchFileException | IllegalArgumentException e) {
             return Optional.empty();

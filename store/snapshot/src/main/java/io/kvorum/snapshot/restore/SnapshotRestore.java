@@ -9,8 +9,8 @@ import io.kvorum.mvcc.RevisionKey;
 import io.kvorum.mvcc.Table;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.snapshot.EtcdBucket;
-import io.kvorum.snapshot.SnapshotFacts;
 import io.kvorum.snapshot.SnapshotFile;
+import io.kvorum.snapshot.SnapshotMeta;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class SnapshotRestore {
             copy(file, EtcdBucket.AUTH, Table.AUTH, state);
             file.scan(EtcdBucket.AUTH_USERS, (name, user) -> state.put(Table.USERS, NameKey.of(name), user));
             file.scan(EtcdBucket.AUTH_ROLES, (name, role) -> state.put(Table.ROLES, NameKey.of(name), role));
-            SnapshotFacts facts = file.facts();
+            SnapshotMeta facts = file.facts();
             Revision compacted = later(facts.scheduledCompaction(), facts.finishedCompaction());
             Revision reached = new Revision(later(newest, compacted).value() + jump);
             Mvcc.compactionFacts(jump == 0 ? compacted : reached, facts.finishedCompaction())

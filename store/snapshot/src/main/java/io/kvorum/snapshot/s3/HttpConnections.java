@@ -36,8 +36,9 @@ final class HttpConnections implements UrlConnectionFactory {
     }
 
     private static SSLSocketFactory tls(S3Settings.Connection settings) {
-        TrustManager trusted =
-                settings.isUnverified() ? Trust.trustingAll() : Trust.of(settings.authority(), Trust.MACHINE);
+        TrustManager trusted = settings.isUnverified()
+                ? TrustedCertificates.trustingAll()
+                : TrustedCertificates.of(settings.authority(), TrustedCertificates.MACHINE);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {trusted}, null);

@@ -53,8 +53,8 @@ public final class S3Bucket implements AutoCloseable {
     /** @throws BucketFailure if the settings are invalid, such as a malformed CA */
     public S3Bucket(S3Settings settings) {
         this.settings = settings;
-        this.http = Connections.http(settings.connection());
-        this.client = Connections.client(settings, http);
+        this.http = S3Clients.http(settings.connection());
+        this.client = S3Clients.client(settings, http);
     }
 
     /**
@@ -69,13 +69,13 @@ public final class S3Bucket implements AutoCloseable {
         Deadline deadline = Deadline.in(settings.timeout());
         return attempt("upload " + name, () -> {
             Map<String, String> metadata = new TreeMap<>();
-            metadata.put(SUM, Sums.sha256(snapshot.file()));
+            metadata.put(SUM, Checksums.sha256(snapshot.file()));
             snapshot.particulars().ifPresent(known -> {
                 metadata.put(NODE, known.node());
                 metadata.put(TOKEN_HASH, known.tokenHash());
             });
             metadata.values().removeIf(String::isEmpty);
-            new Leftovers(client, bucket(), deadline)
+            new IncompleteUploads(client, bucket(), deadline)
                     .abortBefore(settings.place().prefix(), name);
             String tag = new Upload(client, bucket(), key(name), snapshot.file(), deadline).send(metadata, progress);
             verify(snapshot, tag, deadline);
@@ -106,8 +106,8 @@ public final class S3Bucket implements AutoCloseable {
     private void readBack(SavedSnapshot snapshot, Deadline deadline) throws IOException {
         String found = client.getObject(
                 request -> request.bucket(bucket()).key(key(snapshot.name())).overrideConfiguration(deadline::limit),
-                (response, in) -> Sums.sha256(in));
-        if (!found.equals(Sums.sha256(snapshot.file()))) {
+                (response, in) -> Checksums.sha256(in));
+        if (!found.equals(Checksums.sha256(snapshot.file()))) {
             throw new BucketFailure("the object in the bucket differs from the uploaded file");
         }
     }

@@ -70,8 +70,8 @@ class KillTest {
         }
     }
 
-    private static SaveOrder order(boolean isCompressed) {
-        return new SaveOrder("kill", "h1", isCompressed, "");
+    private static SaveOptions order(boolean isCompressed) {
+        return new SaveOptions("kill", "h1", isCompressed, "");
     }
 
     private static Objects content(int number) {

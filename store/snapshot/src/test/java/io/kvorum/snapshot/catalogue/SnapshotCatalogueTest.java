@@ -91,7 +91,7 @@ class SnapshotCatalogueTest {
         SnapshotContent broken = (bucket, visitor) -> {
             throw new IllegalStateException("broken");
         };
-        var order = new SaveOrder("etcd-snapshot", "h1", false, "");
+        var order = new SaveOptions("etcd-snapshot", "h1", false, "");
 
         assertThatThrownBy(() -> catalogue.save(order, broken, NOON, NOBODY)).hasMessage("broken");
         assertThat(filesIn(folder)).isEmpty();
@@ -100,13 +100,13 @@ class SnapshotCatalogueTest {
 
     @Test
     void concurrentSaveIsRejected() throws Exception {
-        var order = new SaveOrder("etcd-snapshot", "h1", false, "");
+        var order = new SaveOptions("etcd-snapshot", "h1", false, "");
         var refused = new AtomicReference<Throwable>();
         SaveProgress meanwhile = (step, done) -> {
             var second = Thread.ofPlatform().start(() -> {
                 try {
                     catalogue.save(order, content(), NOON, NOBODY);
-                } catch (SaveBusy e) {
+                } catch (SaveInProgress e) {
                     refused.set(e);
                 }
             });
@@ -119,7 +119,7 @@ class SnapshotCatalogueTest {
 
         catalogue.save(order, content(), NOON, meanwhile);
 
-        assertThat(refused.get()).isInstanceOf(SaveBusy.class);
+        assertThat(refused.get()).isInstanceOf(SaveInProgress.class);
         assertThat(catalogue.list()).hasSize(1);
     }
 
@@ -165,7 +165,7 @@ class SnapshotCatalogueTest {
     @Test
     void filesOfOtherNamesAndNodesAreLeftAlone() throws IOException {
         save("before-upgrade", NOON, false);
-        catalogue.save(new SaveOrder("before", "h2", false, ""), content(), NOON, NOBODY);
+        catalogue.save(new SaveOptions("before", "h2", false, ""), content(), NOON, NOBODY);
         Path unfinished = Files.createFile(folder.resolve("before-h2-1.db.part"));
 
         save("before", NOON, false);
@@ -213,15 +213,16 @@ class SnapshotCatalogueTest {
         save("etcd-snapshot", NOON.plusSeconds(86_400), false);
         List<SavedSnapshot> all = catalogue.list();
 
-        assertThat(Resolution.of(early.name().text(), all, ZoneOffset.UTC))
-                .isEqualTo(new Resolution.Found<>(early, true));
-        assertThat(Resolution.of("etcd-snapshot-2026-02-09", all, ZoneOffset.UTC))
-                .isEqualTo(new Resolution.Found<>(late, false));
-        assertThat(Resolution.of("2026-02-09", all, ZoneOffset.UTC)).isEqualTo(new Resolution.Found<>(late, false));
-        assertThat(Resolution.of("etcd-snapshot-h1", all, ZoneOffset.UTC))
-                .isEqualTo(new Resolution.Found<>(all.getLast(), false));
-        assertThat(Resolution.of("etcd-snapshot-2026-02-11", all, ZoneOffset.UTC))
-                .isEqualTo(new Resolution.Missing<>(all.reversed()));
+        assertThat(SnapshotMatch.of(early.name().text(), all, ZoneOffset.UTC))
+                .isEqualTo(new SnapshotMatch.Found<>(early, true));
+        assertThat(SnapshotMatch.of("etcd-snapshot-2026-02-09", all, ZoneOffset.UTC))
+                .isEqualTo(new SnapshotMatch.Found<>(late, false));
+        assertThat(SnapshotMatch.of("2026-02-09", all, ZoneOffset.UTC))
+                .isEqualTo(new SnapshotMatch.Found<>(late, false));
+        assertThat(SnapshotMatch.of("etcd-snapshot-h1", all, ZoneOffset.UTC))
+                .isEqualTo(new SnapshotMatch.Found<>(all.getLast(), false));
+        assertThat(SnapshotMatch.of("etcd-snapshot-2026-02-11", all, ZoneOffset.UTC))
+                .isEqualTo(new SnapshotMatch.Missing<>(all.reversed()));
     }
 
     @Test
@@ -231,7 +232,7 @@ class SnapshotCatalogueTest {
     }
 
     private SavedSnapshot save(String prefix, Instant at, boolean isCompressed) {
-        return catalogue.save(new SaveOrder(prefix, "h1", isCompressed, "abc"), content(), at, NOBODY);
+        return catalogue.save(new SaveOptions(prefix, "h1", isCompressed, "abc"), content(), at, NOBODY);
     }
 
     private static SnapshotContent content() {

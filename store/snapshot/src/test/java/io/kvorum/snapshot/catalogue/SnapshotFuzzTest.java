@@ -96,7 +96,7 @@ class SnapshotFuzzTest {
             content.put("/registry/pods/default/pod-" + i % 200, "value " + i);
         }
         var catalogue = new SnapshotCatalogue(base.resolve("snapshots"));
-        var order = new SaveOrder("fuzz", "h1", isCompressed, "");
+        var order = new SaveOptions("fuzz", "h1", isCompressed, "");
         return catalogue
                 .save(order, content, Instant.ofEpochSecond(1_770_000_000), (step, done) -> {})
                 .file();

@@ -40,7 +40,7 @@ class EndpointTest {
                 Duration.ofSeconds(5));
         var asked = new Asked();
 
-        try (var client = Connections.client(settings, asked)) {
+        try (var client = S3Clients.client(settings, asked)) {
             assertThatThrownBy(() -> client.headObject(
                             request -> request.bucket("backups").key("a")))
                     .isInstanceOf(SdkException.class);

@@ -1,11 +1,11 @@
 package io.kvorum.store.testing;
 
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Answered;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreStatus;
 import io.kvorum.store.WatchRequest;
@@ -24,12 +24,12 @@ public abstract class ForwardingStore implements Store {
     }
 
     @Override
-    public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+    public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
         return store.range(range, consistency);
     }
 
     @Override
-    public Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
+    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
         return store.txn(txn, fence);
     }
 

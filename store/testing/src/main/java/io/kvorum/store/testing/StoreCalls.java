@@ -4,10 +4,10 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
@@ -51,7 +51,7 @@ public interface StoreCalls {
     }
 
     default Optional<String> get(String key, Revision at) {
-        Answer.OfRange answer = store().range(
+        OperationResult.OfRange answer = store().range(
                         new Operation.Range(KeyRange.single(Key.of(key)), at, 0), Consistency.LINEARIZABLE)
                 .answer();
         return answer.items().stream().map(item -> item.value().utf8()).findFirst();

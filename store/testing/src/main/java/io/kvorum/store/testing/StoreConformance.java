@@ -7,9 +7,9 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.KeyScan;
@@ -55,7 +55,7 @@ public abstract class StoreConformance extends StoreFixture {
         for (String key : List.of("k/3", "k/1", "other", "k/2")) {
             put(key, "x");
         }
-        Answer.OfRange answer = store().range(
+        OperationResult.OfRange answer = store().range(
                         new Operation.Range(KeyRange.prefix(Key.of("k/")), Revision.ZERO, 2), Consistency.LINEARIZABLE)
                 .answer();
 
@@ -76,7 +76,7 @@ public abstract class StoreConformance extends StoreFixture {
         List<Long> counts = new ArrayList<>();
         boolean more = true;
         while (more) {
-            Answer.OfRange page = store().range(
+            OperationResult.OfRange page = store().range(
                             new Operation.Range(new KeyRange(from, end), at, 6), Consistency.SERIALIZABLE)
                     .answer();
             counts.add(page.count());
@@ -121,7 +121,8 @@ public abstract class StoreConformance extends StoreFixture {
                         new Operation.Put(Key.of("a"), Bytes.utf8("1")),
                         new Operation.Put(Key.of("b"), Bytes.utf8("1"))))
                 .revision();
-        Answer.OfRange found = store().range(new Operation.Range(KeyRange.all(), made, 0), Consistency.LINEARIZABLE)
+        OperationResult.OfRange found = store().range(
+                        new Operation.Range(KeyRange.all(), made, 0), Consistency.LINEARIZABLE)
                 .answer();
 
         assertThat(found.items()).extracting(item -> item.key().toString()).containsExactly("a", "b");
@@ -163,7 +164,7 @@ public abstract class StoreConformance extends StoreFixture {
         assertThat(get("a")).isPresent();
         assertThat(get("b")).isEmpty();
         assertThat(get("c")).contains("2");
-        Answer.OfRange found = store().range(
+        OperationResult.OfRange found = store().range(
                         new Operation.Range(KeyRange.single(Key.of("c"))), Consistency.LINEARIZABLE)
                 .answer();
         assertThat(found.items())

@@ -12,7 +12,7 @@ class HealthCheckFuzzTest {
     @Test
     void portRespondsOrClosesForAnyInput() throws Exception {
         var listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        try (var _ = new HealthCheckDoor(listener, () -> new HealthCheck("shop", "web", 1))) {
+        try (var _ = new HealthCheckListener(listener, () -> new HealthCheck("shop", "web", 1))) {
             new Fuzzer(Fuzzer.texts("GET /healthz HTTP/1.1\r\nHost: node\r\n\r\n"), "\r", "\n", "\r\n", "x")
                     .run(500, input -> {
                         try (var socket = new Socket(listener.getInetAddress(), listener.getLocalPort())) {

@@ -22,7 +22,7 @@ public final class LinearizabilityChecker<S, I, O> {
         this.mostSteps = mostSteps;
     }
 
-    public Finding<I, O> check(List<Call<I, O>> history) {
+    public CheckResult<I, O> check(List<Call<I, O>> history) {
         return new Search(history).run();
     }
 
@@ -49,20 +49,20 @@ public final class LinearizabilityChecker<S, I, O> {
             answered = (int) calls.stream().filter(Call::isAnswered).count();
         }
 
-        Finding<I, O> run() {
+        CheckResult<I, O> run() {
             S state = model.initial();
             int from = 0;
             while (answeredDone < answered) {
                 Frame<S> taken = takeNext(state, from);
                 if (steps > mostSteps) {
-                    return new Finding.Undecided<>(steps);
+                    return new CheckResult.Undecided<>(steps);
                 }
                 if (taken != null) {
                     path.add(taken);
                     state = taken.after();
                     from = 0;
                 } else if (path.isEmpty()) {
-                    return new Finding.Violated<>(longest, stuck);
+                    return new CheckResult.Violated<>(longest, stuck);
                 } else {
                     noteHowFar();
                     Frame<S> last = path.removeLast();
@@ -71,7 +71,7 @@ public final class LinearizabilityChecker<S, I, O> {
                     from = last.call() + 1;
                 }
             }
-            return new Finding.Linearizable<>(order());
+            return new CheckResult.Linearizable<>(order());
         }
 
         /** The next call, at or after the given index, that may be linearized now and leads to an unvisited state. */

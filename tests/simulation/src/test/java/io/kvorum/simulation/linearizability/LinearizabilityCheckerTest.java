@@ -16,41 +16,41 @@ class LinearizabilityCheckerTest {
     @Test
     void aReadMayFallOnEitherSideOfAWriteItOverlaps() {
         assertThat(checker.check(List.of(write("a", 0, 10), read("a", 2, 4), read("a", 5, 6))))
-                .isInstanceOf(Finding.Linearizable.class);
+                .isInstanceOf(CheckResult.Linearizable.class);
         assertThat(checker.check(List.of(write("a", 0, 10), read(null, 2, 4), read("a", 5, 6))))
-                .isInstanceOf(Finding.Linearizable.class);
+                .isInstanceOf(CheckResult.Linearizable.class);
     }
 
     @Test
     void aReadAfterAnAcknowledgedWriteMustSeeIt() {
-        assertThat(checker.check(List.of(write("a", 0, 1), read(null, 2, 3)))).isInstanceOf(Finding.Violated.class);
+        assertThat(checker.check(List.of(write("a", 0, 1), read(null, 2, 3)))).isInstanceOf(CheckResult.Violated.class);
     }
 
     @Test
     void aLaterReadCannotSeeAnOlderValue() {
         assertThat(checker.check(List.of(write("a", 0, 10), read("a", 2, 4), read(null, 5, 6))))
-                .isInstanceOf(Finding.Violated.class);
+                .isInstanceOf(CheckResult.Violated.class);
     }
 
     @Test
     void anUnansweredWriteMayHappenLateOrNever() {
         Call<Register.Input, Register.Output> lost = Call.unanswered(new Register.Input.Write(Optional.of("lost")), 0);
         assertThat(checker.check(List.of(lost, write("a", 5, 6), read("lost", 10, 11))))
-                .isInstanceOf(Finding.Linearizable.class);
+                .isInstanceOf(CheckResult.Linearizable.class);
         assertThat(checker.check(List.of(lost, write("a", 5, 6), read("a", 10, 11))))
-                .isInstanceOf(Finding.Linearizable.class);
+                .isInstanceOf(CheckResult.Linearizable.class);
         assertThat(checker.check(List.of(lost, read("lost", 1, 2), write("a", 5, 6), read("lost", 10, 11))))
-                .isInstanceOf(Finding.Violated.class);
+                .isInstanceOf(CheckResult.Violated.class);
     }
 
     @Test
     void twoCompareAndSetsOfOneValueCannotBothSucceed() {
         assertThat(checker.check(List.of(
                         writeIf(Optional.empty(), "a", true, 0, 5), writeIf(Optional.empty(), "b", true, 1, 6))))
-                .isInstanceOf(Finding.Violated.class);
+                .isInstanceOf(CheckResult.Violated.class);
         assertThat(checker.check(List.of(
                         writeIf(Optional.empty(), "a", true, 0, 5), writeIf(Optional.of("a"), "b", true, 1, 6))))
-                .isInstanceOf(Finding.Linearizable.class);
+                .isInstanceOf(CheckResult.Linearizable.class);
     }
 
     @Test
@@ -63,9 +63,9 @@ class LinearizabilityCheckerTest {
                 0,
                 10);
         assertThat(transactions.check(List.of(both, look(Optional.of("1"), Optional.of("1"), 2, 3))))
-                .isInstanceOf(Finding.Linearizable.class);
+                .isInstanceOf(CheckResult.Linearizable.class);
         assertThat(transactions.check(List.of(both, look(Optional.of("1"), Optional.empty(), 2, 3))))
-                .isInstanceOf(Finding.Violated.class);
+                .isInstanceOf(CheckResult.Violated.class);
     }
 
     @Test
@@ -76,16 +76,16 @@ class LinearizabilityCheckerTest {
         for (int i = 0; i < 20; i++) {
             history.add(write("v" + i, 0, 100));
         }
-        assertThat(hasty.check(history)).isInstanceOf(Finding.Undecided.class);
+        assertThat(hasty.check(history)).isInstanceOf(CheckResult.Undecided.class);
     }
 
     @Test
     void historiesOfARealRegisterPassAndTheSameWithOneWrongReadDoNot() {
         for (int seed = 0; seed < 200; seed++) {
             List<Call<Register.Input, Register.Output>> history = played(new Random(seed));
-            assertThat(checker.check(history)).as("seed %d", seed).isInstanceOf(Finding.Linearizable.class);
+            assertThat(checker.check(history)).as("seed %d", seed).isInstanceOf(CheckResult.Linearizable.class);
             history.add(read("never written", 50, 60));
-            assertThat(checker.check(history)).as("seed %d", seed).isInstanceOf(Finding.Violated.class);
+            assertThat(checker.check(history)).as("seed %d", seed).isInstanceOf(CheckResult.Violated.class);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.kvorum.apiserver.admission.dynamic;
 
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.cel.Budget;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.kinds.extension.PolicyExpressions;
 import io.kvorum.kinds.extension.PolicyExpressions.Condition;
@@ -29,10 +29,11 @@ public final class MatchConditions {
     public boolean areMet(Map<String, ?> values) throws EvaluationFailed {
         List<Condition> conditions = compiled;
         if (conditions == null) {
-            conditions = PolicyExpressions.conditions(written, Place.of("matchConditions"), new Problems());
+            conditions =
+                    PolicyExpressions.conditions(written, ValidationPath.of("matchConditions"), new ValidationErrors());
             compiled = conditions;
         }
-        return areMet(conditions, values, Budget.ofRequest());
+        return areMet(conditions, values, CostBudget.ofRequest());
     }
 
     /**
@@ -40,7 +41,7 @@ public final class MatchConditions {
      *
      * @throws EvaluationFailed if none is false and one fails
      */
-    public static boolean areMet(List<Condition> conditions, Map<String, ?> values, Budget budget)
+    public static boolean areMet(List<Condition> conditions, Map<String, ?> values, CostBudget budget)
             throws EvaluationFailed {
         EvaluationFailed failure = null;
         for (Condition condition : conditions) {

@@ -1,9 +1,9 @@
 package io.kvorum.apiserver.admission.dynamic;
 
+import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
-import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -98,7 +98,7 @@ public final class RequestVersions {
             return changed;
         }
         ObjectNode whole = new ObjectCodec(kinds, Limits.UPSTREAM)
-                .conform(changed, Target.of(seen), FieldValidation.IGNORE)
+                .conform(changed, DecodeTarget.of(seen), FieldValidation.IGNORE)
                 .object();
         Defaults.apply(seen, kinds.of(seen), whole);
         return seen.equals(asked.type())

@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission.policy;
 
-import io.kvorum.apiserver.admission.Plugin;
+import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.cluster.ClusterObjects;
@@ -11,25 +11,25 @@ import java.util.List;
 /** Adds the cluster's admission policies to the admission chain. Start and close it once. */
 public final class AdmissionPolicies implements AutoCloseable {
     private final ClusterObjects objects;
-    private final PolicyFeed mutating =
-            new PolicyFeed(KnownResources.MUTATING_POLICIES, KnownResources.MUTATING_POLICY_BINDINGS);
-    private final PolicyFeed validating =
-            new PolicyFeed(KnownResources.VALIDATING_POLICIES, KnownResources.VALIDATING_POLICY_BINDINGS);
-    private final List<Plugin> plugins;
+    private final PolicyWatcher mutating =
+            new PolicyWatcher(KnownResources.MUTATING_POLICIES, KnownResources.MUTATING_POLICY_BINDINGS);
+    private final PolicyWatcher validating =
+            new PolicyWatcher(KnownResources.VALIDATING_POLICIES, KnownResources.VALIDATING_POLICY_BINDINGS);
+    private final List<AdmissionPlugin> plugins;
 
     public AdmissionPolicies(
             ClusterObjects objects, ServedKinds kinds, Authorizer authorizer, DynamicAdmissionMetrics metrics) {
         this.objects = objects;
         this.plugins = List.of(
                 new MutatingPolicies(
-                        new ConcernedPolicies("MutatingAdmissionPolicy", mutating, kinds, objects, authorizer), kinds),
+                        new MatchingPolicies("MutatingAdmissionPolicy", mutating, kinds, objects, authorizer), kinds),
                 new ValidatingPolicies(
-                        new ConcernedPolicies("ValidatingAdmissionPolicy", validating, kinds, objects, authorizer),
+                        new MatchingPolicies("ValidatingAdmissionPolicy", validating, kinds, objects, authorizer),
                         metrics));
     }
 
     /** Returns the plugins for the end of the chain, before the webhooks. */
-    public List<Plugin> plugins() {
+    public List<AdmissionPlugin> plugins() {
         return plugins;
     }
 

@@ -7,12 +7,12 @@ import io.kvorum.apimachinery.patch.MergePatch;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.Plugin;
 import io.kvorum.apiserver.admission.Reinvocation;
 import io.kvorum.apiserver.admission.dynamic.MatchConditions;
-import io.kvorum.apiserver.admission.policy.ConcernedPolicies.Concerned;
-import io.kvorum.cel.Budget;
+import io.kvorum.apiserver.admission.policy.MatchingPolicies.Concerned;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.extension.PolicyExpressions;
@@ -22,13 +22,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Applies MutatingAdmissionPolicies to an object in sequence. Thread-safe. */
-final class MutatingPolicies implements Plugin {
+final class MutatingPolicies implements AdmissionPlugin {
     private static final FieldManager NOBODY = new FieldManager("", "");
 
-    private final ConcernedPolicies policies;
+    private final MatchingPolicies policies;
     private final ServedKinds kinds;
 
-    MutatingPolicies(ConcernedPolicies policies, ServedKinds kinds) {
+    MutatingPolicies(MatchingPolicies policies, ServedKinds kinds) {
         this.policies = policies;
         this.kinds = kinds;
     }
@@ -50,7 +50,7 @@ final class MutatingPolicies implements Plugin {
         }
         try {
             PolicyExpressions expressions = concerned.policy().expressions();
-            Budget budget = Budget.ofRequest();
+            CostBudget budget = CostBudget.ofRequest();
             Map<String, Object> values = concerned.values();
             if (!MatchConditions.areMet(expressions.conditions(), values, budget)) {
                 return;
@@ -72,7 +72,7 @@ final class MutatingPolicies implements Plugin {
     }
 
     /** @return whether the object is another now */
-    private boolean change(Mutation mutation, Map<String, Object> values, Concerned concerned, Budget budget)
+    private boolean change(Mutation mutation, Map<String, Object> values, Concerned concerned, CostBudget budget)
             throws EvaluationFailed {
         AdmissionRequest seen = concerned.seen();
         ObjectNode object = seen.object();

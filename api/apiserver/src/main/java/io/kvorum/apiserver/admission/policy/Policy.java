@@ -1,7 +1,7 @@
 package io.kvorum.apiserver.admission.policy;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.apiserver.admission.dynamic.MatchCriteria;
 import io.kvorum.kinds.extension.PolicyExpressions;
 import java.util.List;
@@ -81,7 +81,7 @@ final class Policy {
     PolicyExpressions expressions() {
         PolicyExpressions known = compiled;
         if (known == null) {
-            known = PolicyExpressions.of(tree, new Problems());
+            known = PolicyExpressions.of(tree, new ValidationErrors());
             compiled = known;
         }
         return known;

@@ -7,9 +7,9 @@ import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.extension.PolicyTypeCheck;
 import io.kvorum.registry.ObjectPath;
-import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.WriteScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,8 @@ public final class PolicyTypeChecks implements AutoCloseable {
     private void write(ObjectNode policy) {
         ObjectNode findings = PolicyTypeCheck.of(policy, registry.kinds());
         var path = new ObjectPath(registry.type(KnownResources.VALIDATING_POLICIES), "", Fields.name(policy));
-        registry.update(path, Part.STATUS, current -> withFindings(current, policy, findings), WriteOptions.PLAIN);
+        registry.update(
+                path, WriteScope.STATUS, current -> withFindings(current, policy, findings), WriteOptions.PLAIN);
     }
 
     /** Skips a policy that has changed since, because it is checked again, or that another server has already checked. */

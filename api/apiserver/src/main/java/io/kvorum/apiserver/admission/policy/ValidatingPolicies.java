@@ -2,13 +2,13 @@ package io.kvorum.apiserver.admission.policy;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.Plugin;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.admission.dynamic.MatchConditions;
-import io.kvorum.apiserver.admission.policy.ConcernedPolicies.Concerned;
-import io.kvorum.apiserver.admission.policy.Findings.Finding;
-import io.kvorum.cel.Budget;
+import io.kvorum.apiserver.admission.policy.MatchingPolicies.Concerned;
+import io.kvorum.apiserver.admission.policy.ValidationFailures.Finding;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.cel.Expression;
 import io.kvorum.kinds.extension.PolicyExpressions;
@@ -17,21 +17,21 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Evaluates ValidatingAdmissionPolicies. Thread-safe. */
-final class ValidatingPolicies implements Plugin {
+final class ValidatingPolicies implements AdmissionPlugin {
     private static final int LONGEST_MESSAGE = 5 * 1024;
     private static final int LONGEST_NOTE = 10 * 1024;
 
-    private final ConcernedPolicies policies;
+    private final MatchingPolicies policies;
     private final DynamicAdmissionMetrics metrics;
 
-    ValidatingPolicies(ConcernedPolicies policies, DynamicAdmissionMetrics metrics) {
+    ValidatingPolicies(MatchingPolicies policies, DynamicAdmissionMetrics metrics) {
         this.policies = policies;
         this.metrics = metrics;
     }
 
     @Override
     public void check(AdmissionRequest request) {
-        Findings findings = new Findings(request.context(), metrics);
+        ValidationFailures findings = new ValidationFailures(request.context(), metrics);
         try {
             policies.each(request, concerned -> ask(concerned, findings));
         } catch (ApiException e) {
@@ -40,7 +40,7 @@ final class ValidatingPolicies implements Plugin {
         findings.conclude();
     }
 
-    private static void ask(Concerned concerned, Findings findings) {
+    private static void ask(Concerned concerned, ValidationFailures findings) {
         Check check;
         try {
             check = new Check(concerned, findings);
@@ -54,11 +54,11 @@ final class ValidatingPolicies implements Plugin {
     /** One policy with one binding and parameter. */
     private static final class Check {
         private final Concerned concerned;
-        private final Findings findings;
+        private final ValidationFailures findings;
         private final Map<String, Object> values;
-        private final Budget budget = Budget.ofRequest();
+        private final CostBudget budget = CostBudget.ofRequest();
 
-        Check(Concerned concerned, Findings findings) {
+        Check(Concerned concerned, ValidationFailures findings) {
             this.concerned = concerned;
             this.findings = findings;
             this.values = concerned.values();

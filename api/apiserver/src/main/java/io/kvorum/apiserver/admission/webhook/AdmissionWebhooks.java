@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission.webhook;
 
-import io.kvorum.apiserver.admission.Plugin;
+import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.cluster.ClusterObjects;
@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 public final class AdmissionWebhooks implements AutoCloseable {
     private final ClusterObjects objects;
     private final WebhookCalls calls;
-    private final WebhookFeed mutating = new WebhookFeed(KnownResources.MUTATING_WEBHOOKS, this::forgetOthers);
-    private final WebhookFeed validating = new WebhookFeed(KnownResources.VALIDATING_WEBHOOKS, this::forgetOthers);
-    private final List<Plugin> plugins;
+    private final WebhookWatcher mutating = new WebhookWatcher(KnownResources.MUTATING_WEBHOOKS, this::forgetOthers);
+    private final WebhookWatcher validating =
+            new WebhookWatcher(KnownResources.VALIDATING_WEBHOOKS, this::forgetOthers);
+    private final List<AdmissionPlugin> plugins;
 
     /**
      * @param calls for these webhooks alone
@@ -32,10 +33,10 @@ public final class AdmissionWebhooks implements AutoCloseable {
             DynamicAdmissionMetrics metrics) {
         this.objects = objects;
         this.calls = calls;
-        Consultation consultation = new Consultation(calls, authorizer, metrics);
+        WebhookInvoker consultation = new WebhookInvoker(calls, authorizer, metrics);
         this.plugins = List.of(
-                new MutatingWebhooks(new ConcernedWebhooks(mutating, kinds, objects), consultation),
-                new ValidatingWebhooks(new ConcernedWebhooks(validating, kinds, objects), consultation));
+                new MutatingWebhooks(new MatchingWebhooks(mutating, kinds, objects), consultation),
+                new ValidatingWebhooks(new MatchingWebhooks(validating, kinds, objects), consultation));
     }
 
     private void forgetOthers() {
@@ -47,7 +48,7 @@ public final class AdmissionWebhooks implements AutoCloseable {
     }
 
     /** For the end of the chain. */
-    public List<Plugin> plugins() {
+    public List<AdmissionPlugin> plugins() {
         return plugins;
     }
 

@@ -4,8 +4,8 @@ import io.kvorum.apimachinery.patch.JsonPatch;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.Plugin;
 import io.kvorum.apiserver.admission.Reinvocation;
 import io.kvorum.apiserver.admission.dynamic.RequestMatcher;
 import io.kvorum.apiserver.admission.dynamic.RequestVersions;
@@ -15,13 +15,13 @@ import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Calls mutating webhooks in sequence. Thread-safe. */
-final class MutatingWebhooks implements Plugin {
+final class MutatingWebhooks implements AdmissionPlugin {
     private static final String MUTATION = "mutation.webhook.admission.k8s.io/";
 
-    private final ConcernedWebhooks concerned;
-    private final Consultation consultation;
+    private final MatchingWebhooks concerned;
+    private final WebhookInvoker consultation;
 
-    MutatingWebhooks(ConcernedWebhooks concerned, Consultation consultation) {
+    MutatingWebhooks(MatchingWebhooks concerned, WebhookInvoker consultation) {
         this.concerned = concerned;
         this.consultation = consultation;
     }
@@ -57,7 +57,7 @@ final class MutatingWebhooks implements Plugin {
     private void ask(
             Webhook webhook, AdmissionRequest request, ResourceType type, RequestVersions versions, String place) {
         AdmissionRequest seen = versions.seenAs(type);
-        Outcome outcome = consultation.ask(webhook, request, seen, true, "failed-open." + MUTATION + place);
+        WebhookResult outcome = consultation.ask(webhook, request, seen, true, "failed-open." + MUTATION + place);
         if (!outcome.isConcerned()) {
             return;
         }

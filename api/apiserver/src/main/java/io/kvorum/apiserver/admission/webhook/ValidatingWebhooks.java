@@ -2,8 +2,8 @@ package io.kvorum.apiserver.admission.webhook;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.Plugin;
 import io.kvorum.apiserver.admission.dynamic.RequestMatcher;
 import io.kvorum.apiserver.admission.dynamic.RequestVersions;
 import io.kvorum.kinds.Kinds;
@@ -17,13 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Calls validating webhooks in parallel. Thread-safe. */
-final class ValidatingWebhooks implements Plugin {
+final class ValidatingWebhooks implements AdmissionPlugin {
     private static final String FAILED_OPEN = "failed-open.validating.webhook.admission.k8s.io/round_0_index_";
 
-    private final ConcernedWebhooks concerned;
-    private final Consultation consultation;
+    private final MatchingWebhooks concerned;
+    private final WebhookInvoker consultation;
 
-    ValidatingWebhooks(ConcernedWebhooks concerned, Consultation consultation) {
+    ValidatingWebhooks(MatchingWebhooks concerned, WebhookInvoker consultation) {
         this.concerned = concerned;
         this.consultation = consultation;
     }
@@ -37,7 +37,7 @@ final class ValidatingWebhooks implements Plugin {
         Kinds kinds = concerned.kinds();
         RequestVersions versions = new RequestVersions(request, kinds);
         RequestMatcher matcher = concerned.matcher(request, kinds);
-        List<Callable<Outcome>> questions = new ArrayList<>();
+        List<Callable<WebhookResult>> questions = new ArrayList<>();
         for (Webhook webhook : webhooks) {
             Optional<ResourceType> type = matcher.find(webhook.criteria());
             if (type.isPresent()) {
@@ -49,16 +49,16 @@ final class ValidatingWebhooks implements Plugin {
         outcomes(questions).forEach(outcome -> outcome.conclude(request.context()));
     }
 
-    private static List<Outcome> outcomes(List<Callable<Outcome>> questions) {
+    private static List<WebhookResult> outcomes(List<Callable<WebhookResult>> questions) {
         try {
             if (questions.size() <= 1) {
                 return questions.isEmpty()
                         ? List.of()
                         : List.of(questions.getFirst().call());
             }
-            List<Outcome> outcomes = new ArrayList<>();
+            List<WebhookResult> outcomes = new ArrayList<>();
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                for (Future<Outcome> each : threads.invokeAll(questions)) {
+                for (Future<WebhookResult> each : threads.invokeAll(questions)) {
                     outcomes.add(each.get());
                 }
             }

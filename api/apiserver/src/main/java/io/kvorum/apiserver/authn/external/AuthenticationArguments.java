@@ -167,9 +167,9 @@ public final class AuthenticationArguments {
     public AuthenticationConfig config(X509TrustManager clientTrust, List<String> apiAudiences, InstantSource clock) {
         List<TokenAuthenticator> others = new ArrayList<>();
         if (file.isPresent()) {
-            others.add(IssuersOfFile.follow(file.get(), issuers, clock));
+            others.add(ConfigFileAuthenticator.follow(file.get(), issuers, clock));
         } else {
-            issuers.forEach(each -> others.add(IssuedTokens.of(each, clock)));
+            issuers.forEach(each -> others.add(OidcAuthenticator.of(each, clock)));
         }
         webhook.ifPresent(each -> others.add(new TokenWebhook(each, clock)));
         return new AuthenticationConfig(

@@ -1,12 +1,12 @@
 package io.kvorum.apiserver.authn.external;
 
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.apiserver.authn.AnonymousAccess;
 import io.kvorum.apiserver.authn.external.UserMapping.Rule;
 import io.kvorum.apiserver.settings.Section;
 import io.kvorum.apiserver.settings.SettingsFile;
+import io.kvorum.cel.CompilationFailed;
 import io.kvorum.cel.Expression;
-import io.kvorum.cel.ExpressionRefused;
 import io.kvorum.cel.Expressions;
 import io.kvorum.cel.Scope;
 import io.kvorum.cel.ValueType;
@@ -236,7 +236,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
     }
 
     private static Optional<Expression> expression(Section section, String field, Scope scope, ValueType result) {
-        Place place = section.at(field);
+        ValidationPath place = section.at(field);
         String text = section.text(field);
         if (text.isBlank()) {
             section.problems().required(place, "expression is required");
@@ -244,7 +244,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
         }
         try {
             return Optional.of(Expressions.compile(text, scope, result));
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             section.problems().invalid(place, text, String.valueOf(e.getMessage()));
             return Optional.empty();
         }

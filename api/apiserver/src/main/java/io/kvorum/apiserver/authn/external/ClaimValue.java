@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.authn.external;
 
-import io.kvorum.cel.Budget;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.cel.Expression;
 import java.util.Map;
@@ -19,7 +19,7 @@ public sealed interface ClaimValue {
     record Computed(Expression expression) implements ClaimValue {}
 
     /** @return a missing node for a claim that the token does not have */
-    default JsonNode of(ObjectNode claims, Map<String, ?> variables, Budget budget) throws EvaluationFailed {
+    default JsonNode of(ObjectNode claims, Map<String, ?> variables, CostBudget budget) throws EvaluationFailed {
         return switch (this) {
             case None() -> MissingNode.getInstance();
             case OfClaim(String claim, String _) -> claims.path(claim);

@@ -2,9 +2,9 @@ package io.kvorum.apiserver.authn.external;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.authn.Caller;
-import io.kvorum.apiserver.authn.Remembered;
-import io.kvorum.apiserver.authn.TokenAnswer;
+import io.kvorum.apiserver.authn.ExpiringCache;
 import io.kvorum.apiserver.authn.TokenAuthenticator;
+import io.kvorum.apiserver.authn.TokenResult;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,32 +43,32 @@ final class TokenWebhook implements TokenAuthenticator {
     private final JsonCalls calls;
     private final Semaphore places = new Semaphore(MOST_CALLS);
     /** Keyed by digest, so that tokens are not retained. */
-    private final Remembered<String, TokenAnswer> answers;
+    private final ExpiringCache<String, TokenResult> answers;
 
     TokenWebhook(Settings settings, InstantSource clock) {
         this.settings = settings;
         this.clock = clock;
         this.calls = new JsonCalls(settings.address().tls(), DEADLINE);
-        this.answers = new Remembered<>(clock);
+        this.answers = new ExpiringCache<>(clock);
     }
 
     @Override
-    public Optional<TokenAnswer> check(String token, List<String> audiences) {
+    public Optional<TokenResult> check(String token, List<String> audiences) {
         String key = digest(token, audiences);
-        Optional<TokenAnswer> known = answers.find(key);
+        Optional<TokenResult> known = answers.find(key);
         if (known.isPresent()) {
             return known;
         }
         try {
-            TokenAnswer answer = read(ask(token, audiences), audiences);
+            TokenResult answer = read(ask(token, audiences), audiences);
             answers.keep(key, answer, clock.instant().plus(settings.memory()));
             return Optional.of(answer);
         } catch (IOException e) {
             log.atWarn().addKeyValue("reason", e.getMessage()).log("failed to call the token webhook");
-            return Optional.of(new TokenAnswer.Refused(String.valueOf(e.getMessage())));
+            return Optional.of(new TokenResult.Refused(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of(new TokenAnswer.Refused("the token webhook timed out"));
+            return Optional.of(new TokenResult.Refused("the token webhook timed out"));
         }
     }
 
@@ -95,20 +95,20 @@ final class TokenWebhook implements TokenAuthenticator {
         }
     }
 
-    private static TokenAnswer read(JsonNode review, List<String> audiences) {
+    private static TokenResult read(JsonNode review, List<String> audiences) {
         JsonNode status = Tree.at(review, "status");
         JsonNode user = Tree.at(status, "user");
         if (!Tree.flag(status, "authenticated") || Tree.text(user, "username").isEmpty()) {
             String error = Tree.text(status, "error");
-            return new TokenAnswer.Refused(error.isEmpty() ? "the token webhook rejected the token" : error);
+            return new TokenResult.Refused(error.isEmpty() ? "the token webhook rejected the token" : error);
         }
         Map<String, List<String>> extra = new TreeMap<>();
         Tree.at(user, "extra").properties().forEach(each -> extra.put(each.getKey(), Tree.texts(each.getValue())));
         List<String> named = Tree.texts(status, "audiences");
         List<String> granted = named.stream().filter(audiences::contains).toList();
         return granted.isEmpty() && !named.isEmpty()
-                ? new TokenAnswer.Refused("the token is for %s, not for %s".formatted(named, audiences))
-                : new TokenAnswer.Known(
+                ? new TokenResult.Refused("the token is for %s, not for %s".formatted(named, audiences))
+                : new TokenResult.Known(
                         new Caller(
                                 Tree.text(user, "username"), Tree.text(user, "uid"), Tree.texts(user, "groups"), extra),
                         granted);

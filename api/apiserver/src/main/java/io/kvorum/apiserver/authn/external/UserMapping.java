@@ -2,7 +2,7 @@ package io.kvorum.apiserver.authn.external;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.authn.Caller;
-import io.kvorum.cel.Budget;
+import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.cel.Expression;
 import io.kvorum.cel.Scope;
@@ -61,8 +61,8 @@ public record UserMapping(
         return ValueType.of(name, JsonMapper.shared().readTree(schema), false).orElseThrow();
     }
 
-    Caller caller(ObjectNode claims) throws TokenRefused {
-        Budget budget = Budget.ofRequest();
+    Caller caller(ObjectNode claims) throws TokenRejected {
+        CostBudget budget = CostBudget.ofRequest();
         Map<String, ?> variables = Map.of("claims", CLAIMS.read(claims));
         String user = username(claims, variables, budget);
         List<String> named = texts(groups, claims, variables, budget, "groups");
@@ -79,11 +79,11 @@ public record UserMapping(
         return caller;
     }
 
-    private String username(ObjectNode claims, Map<String, ?> variables, Budget budget) throws TokenRefused {
+    private String username(ObjectNode claims, Map<String, ?> variables, CostBudget budget) throws TokenRejected {
         List<String> names = texts(username, claims, variables, budget, "username");
         if (names.size() != 1) {
             String claim = username instanceof ClaimValue.OfClaim(String name, String _) ? name : "";
-            throw new TokenRefused(
+            throw new TokenRejected(
                     claim.isEmpty()
                             ? "oidc: empty username via CEL expression is not allowed"
                             : "oidc: parse username claims \"%s\": claim not present".formatted(claim));
@@ -93,14 +93,14 @@ public record UserMapping(
                 && claims.has("email_verified")
                 && !claims.path("email_verified").asBoolean(false);
         if (isUnverified) {
-            throw new TokenRefused("oidc: email not verified");
+            throw new TokenRejected("oidc: email not verified");
         }
         return names.getFirst();
     }
 
     private static List<String> texts(
-            ClaimValue value, ObjectNode claims, Map<String, ?> variables, Budget budget, String what)
-            throws TokenRefused {
+            ClaimValue value, ObjectNode claims, Map<String, ?> variables, CostBudget budget, String what)
+            throws TokenRejected {
         try {
             List<String> texts = new ArrayList<>();
             for (String each : strings(value.of(claims, variables, budget), what)) {
@@ -108,17 +108,17 @@ public record UserMapping(
             }
             return texts;
         } catch (EvaluationFailed e) {
-            throw new TokenRefused("oidc: error evaluating %s claim expression: %s".formatted(what, e.getMessage()));
+            throw new TokenRejected("oidc: error evaluating %s claim expression: %s".formatted(what, e.getMessage()));
         }
     }
 
     /** Reads a string or a list of strings, skipping empty ones. */
-    private static List<String> strings(JsonNode value, String what) throws TokenRefused {
+    private static List<String> strings(JsonNode value, String what) throws TokenRejected {
         List<JsonNode> each = value.isArray() ? List.copyOf(value.values()) : List.of(value);
         List<String> strings = new ArrayList<>();
         for (JsonNode one : each) {
             if (!one.isString() && !one.isNull() && !one.isMissingNode()) {
-                throw new TokenRefused("oidc: %s must be a string or a list of strings".formatted(what));
+                throw new TokenRejected("oidc: %s must be a string or a list of strings".formatted(what));
             }
             if (!one.stringValue("").isEmpty()) {
                 strings.add(one.stringValue());
@@ -127,8 +127,8 @@ public record UserMapping(
         return strings;
     }
 
-    private SortedMap<String, List<String>> extra(ObjectNode claims, Map<String, ?> variables, Budget budget)
-            throws TokenRefused {
+    private SortedMap<String, List<String>> extra(ObjectNode claims, Map<String, ?> variables, CostBudget budget)
+            throws TokenRejected {
         SortedMap<String, List<String>> found = new TreeMap<>();
         String id = Tree.text(claims, "jti");
         if (!id.isEmpty()) {
@@ -144,21 +144,21 @@ public record UserMapping(
         return found;
     }
 
-    private void require(ObjectNode claims) throws TokenRefused {
+    private void require(ObjectNode claims) throws TokenRejected {
         for (Map.Entry<String, String> each : requiredClaims.entrySet()) {
             if (!claims.has(each.getKey())) {
-                throw new TokenRefused("oidc: required claim %s not present in ID token".formatted(each.getKey()));
+                throw new TokenRejected("oidc: required claim %s not present in ID token".formatted(each.getKey()));
             }
             String found = Tree.text(claims, each.getKey());
             if (!found.equals(each.getValue())) {
-                throw new TokenRefused("oidc: required claim %s value does not match. Got = %s, want = %s"
+                throw new TokenRejected("oidc: required claim %s value does not match. Got = %s, want = %s"
                         .formatted(each.getKey(), found, each.getValue()));
             }
         }
     }
 
-    private static void check(List<Rule> rules, Map<String, ?> variables, Budget budget, String what)
-            throws TokenRefused {
+    private static void check(List<Rule> rules, Map<String, ?> variables, CostBudget budget, String what)
+            throws TokenRejected {
         for (Rule rule : rules) {
             String failure;
             try {
@@ -169,7 +169,7 @@ public record UserMapping(
             } catch (EvaluationFailed e) {
                 failure = String.valueOf(e.getMessage());
             }
-            throw new TokenRefused("oidc: error evaluating %s: validation expression '%s' failed: %s"
+            throw new TokenRejected("oidc: error evaluating %s: validation expression '%s' failed: %s"
                     .formatted(what, rule.text(), failure));
         }
     }

@@ -3,8 +3,8 @@ package io.kvorum.apiserver.authn.external;
 import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.OperatorError;
-import io.kvorum.pki.AnyServerTrust;
 import io.kvorum.pki.Identity;
+import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -84,7 +84,7 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
                         Pem.keyPairIn(material(user, "client-key", file)).getPrivate(),
                         Pem.certificatesIn(certificate)));
         if (Tree.flag(cluster, "insecure-skip-tls-verify")) {
-            return Trust.clientContext(new AnyServerTrust(), identity);
+            return Trust.clientContext(new InsecureTrustManager(), identity);
         }
         if (!authorities.isEmpty()) {
             List<X509Certificate> believed = Pem.certificatesIn(authorities);

@@ -8,11 +8,11 @@ import io.kvorum.apiserver.admission.AdmissionContext;
 import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
 import io.kvorum.kinds.custom.Definition;
-import io.kvorum.kinds.custom.Patterns;
+import io.kvorum.kinds.custom.RegexCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ class RequestVersionsTest {
 
     @BeforeEach
     void serve() {
-        kinds.serve(new Definition(HeldObjects.json(DEFINITION)).resources(new Patterns(), this::converted));
+        kinds.serve(new Definition(FakeClusterObjects.json(DEFINITION)).resources(new RegexCache(), this::converted));
     }
 
     private List<ObjectNode> converted(List<ObjectNode> objects, String apiVersion) {
@@ -57,7 +57,8 @@ class RequestVersionsTest {
                 "",
                 "web",
                 "front",
-                HeldObjects.json("{'apiVersion':'example.com/v2','kind':'Door','metadata':{'name':'front'},'at':'a'}"),
+                FakeClusterObjects.json(
+                        "{'apiVersion':'example.com/v2','kind':'Door','metadata':{'name':'front'},'at':'a'}"),
                 null,
                 new Caller("ann", "", List.of(), Map.of()),
                 new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true));
@@ -85,7 +86,7 @@ class RequestVersionsTest {
                 "web",
                 "front",
                 null,
-                HeldObjects.json("{'apiVersion':'example.com/v1','kind':'Door','metadata':{'name':'front'}}"),
+                FakeClusterObjects.json("{'apiVersion':'example.com/v1','kind':'Door','metadata':{'name':'front'}}"),
                 create.caller(),
                 create.context());
         RequestVersions versions = new RequestVersions(request, kinds.now());

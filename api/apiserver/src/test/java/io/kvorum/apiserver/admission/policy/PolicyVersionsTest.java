@@ -13,12 +13,12 @@ import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
 import io.kvorum.kinds.custom.Definition;
-import io.kvorum.kinds.custom.Patterns;
+import io.kvorum.kinds.custom.RegexCache;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,8 @@ class PolicyVersionsTest {
              'spec':{'maxReplicas':3,'scaleTargetRef':{'kind':'Deployment','name':'d'},'metrics':[{'type':'Resource',
               'resource':{'name':'cpu','target':{'type':'Utilization','averageUtilization':80}}}]}}""";
 
-    private final HeldObjects objects = new HeldObjects().put(KnownResources.NAMESPACES, "{'metadata':{'name':'web'}}");
+    private final FakeClusterObjects objects =
+            new FakeClusterObjects().put(KnownResources.NAMESPACES, "{'metadata':{'name':'web'}}");
 
     @AutoClose
     private final AdmissionPolicies policies = new AdmissionPolicies(
@@ -71,7 +72,7 @@ class PolicyVersionsTest {
 
     private static AdmissionRequest update(
             ServedKinds kinds, String group, String version, String resource, String subresource, String object) {
-        ObjectNode changed = HeldObjects.json(object);
+        ObjectNode changed = FakeClusterObjects.json(object);
         return new AdmissionRequest(
                 Operation.UPDATE,
                 kinds.resource(new GroupVersionResource(group, version, resource))
@@ -107,7 +108,8 @@ class PolicyVersionsTest {
 
         policies.plugins().forEach(each -> each.change(request));
 
-        assertThat(request.object()).isEqualTo(HeldObjects.json(DEPLOYMENT.replace("'replicas':5", "'replicas':3")));
+        assertThat(request.object())
+                .isEqualTo(FakeClusterObjects.json(DEPLOYMENT.replace("'replicas':5", "'replicas':3")));
     }
 
     @Test
@@ -137,18 +139,18 @@ class PolicyVersionsTest {
         assertThatCode(() -> policies.plugins().forEach(each -> each.check(request)))
                 .doesNotThrowAnyException();
 
-        assertThat(request.object()).isEqualTo(HeldObjects.json(AUTOSCALER));
+        assertThat(request.object()).isEqualTo(FakeClusterObjects.json(AUTOSCALER));
     }
 
     @ParameterizedTest
     @CsvSource({"Fail,true", "Ignore,false"})
     void conversionFailureIsAPolicyFailure(String failurePolicy, boolean isRefused) {
         ServedKinds kinds = new ServedKinds(KINDS.now());
-        kinds.serve(new Definition(HeldObjects.json("""
+        kinds.serve(new Definition(FakeClusterObjects.json("""
                         {'metadata':{'name':'doors.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
                          'names':{'plural':'doors','kind':'Door'},'conversion':{'strategy':'Webhook'},'versions':[
                           {'name':'v1','served':true,'storage':true,'schema':{'openAPIV3Schema':{'type':'object'}}},
-                          {'name':'v2','served':true,'schema':{'openAPIV3Schema':{'type':'object'}}}]}}""")).resources(new Patterns(), (_, version) -> {
+                          {'name':'v2','served':true,'schema':{'openAPIV3Schema':{'type':'object'}}}]}}""")).resources(new RegexCache(), (_, version) -> {
             throw ApiException.internal("no conversion to " + version);
         }));
         objects.put(KnownResources.VALIDATING_POLICIES, """

@@ -12,7 +12,7 @@ import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.apiserver.cluster.HeldObjects;
+import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
@@ -34,7 +34,8 @@ class StoredPoliciesTest {
     private static final String BINDING =
             "{'metadata':{'name':'b'},'spec':{'policyName':'p','validationActions':['Warn']MORE}}";
 
-    private final HeldObjects objects = new HeldObjects().put(KnownResources.NAMESPACES, "{'metadata':{'name':'web'}}");
+    private final FakeClusterObjects objects =
+            new FakeClusterObjects().put(KnownResources.NAMESPACES, "{'metadata':{'name':'web'}}");
 
     private AdmissionPolicies policies() {
         var policies = new AdmissionPolicies(
@@ -57,7 +58,7 @@ class StoredPoliciesTest {
                 "",
                 "web",
                 "m",
-                HeldObjects.json("{'metadata':{'name':'m','namespace':'web'}}"),
+                FakeClusterObjects.json("{'metadata':{'name':'m','namespace':'web'}}"),
                 null,
                 new Caller("ann", "", List.of(), Map.of()),
                 new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true));

@@ -2,7 +2,7 @@ package io.kvorum.kinds.core.event;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.selector.FieldLabels;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -46,7 +46,7 @@ public final class Event implements Kind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return EventTable.LAYOUT;
     }
 

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,7 +15,7 @@ public record EventRules(String referenceField, String messageField, String cont
     private static final int MAX_MESSAGE_BYTES = 1024;
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field event = Field.root(object, problems);
         String namespace = Tree.text(object, "metadata", "namespace");
         Field involved = event.get(referenceField, "namespace").reportedAt("involvedObject.namespace");

@@ -3,8 +3,8 @@ package io.kvorum.kinds.core.event;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The table columns of core and events.k8s.io Events, whose field names differ. */
 public final class EventTable {
-    public static final Layout LAYOUT = Layout.of(
+    public static final TableLayout LAYOUT = TableLayout.of(
             EventTable::cells,
             Column.text("Last Seen", "Time since the event was last observed."),
             Column.text("Type", "Normal or Warning."),

@@ -4,8 +4,8 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.ResourceRules;
 import io.kvorum.model.Quantity;
@@ -46,7 +46,7 @@ final class LimitRangeRules implements KindRules {
             new Order(DEFAULT, MAX, DEFAULT));
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Set<String> types = new HashSet<>();
         for (Field limit : Field.root(object, problems).get("spec", "limits").items()) {
             Field type = limit.get("type");
@@ -132,7 +132,8 @@ final class LimitRangeRules implements KindRules {
         }
     }
 
-    private static void order(Order order, JsonNode limit, String resource, Place at, Problems problems) {
+    private static void order(
+            Order order, JsonNode limit, String resource, ValidationPath at, ValidationErrors problems) {
         Optional<Quantity> low = order.lower.of(limit, resource);
         Optional<Quantity> high = order.higher.of(limit, resource);
         if (low.isPresent() && high.isPresent() && low.get().compareTo(high.get()) > 0) {

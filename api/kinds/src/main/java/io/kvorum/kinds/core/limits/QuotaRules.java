@@ -3,7 +3,7 @@ package io.kvorum.kinds.core.limits;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.ResourceRules;
 import java.util.List;
@@ -38,7 +38,7 @@ final class QuotaRules implements KindRules {
             List.of(List.of("BestEffort", "NotBestEffort"), List.of("Terminating", "NotTerminating"));
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         Field hard = spec.get("hard");
         resources(hard);
@@ -103,15 +103,15 @@ final class QuotaRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field scopes = Field.root(object, problems).get("spec", "scopes");
         if (!Set.copyOf(scopes.texts()).equals(Set.copyOf(Tree.texts(before, "spec", "scopes")))) {
-            scopes.invalid(Problems.IMMUTABLE);
+            scopes.invalid(ValidationErrors.IMMUTABLE);
         }
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         resources(status.get("hard"));
         resources(status.get("used"));

@@ -1,8 +1,8 @@
 package io.kvorum.kinds.core.limits;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
@@ -24,8 +24,8 @@ public final class ResourceQuota implements Kind {
     }
 
     @Override
-    public Layout columns() {
-        return Layout.of(
+    public TableLayout columns() {
+        return TableLayout.of(
                 ResourceQuota::cells,
                 Column.named(),
                 Column.text("Request", "Usage and quota of resources other than limits."),

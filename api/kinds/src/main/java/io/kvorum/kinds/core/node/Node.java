@@ -3,7 +3,7 @@ package io.kvorum.kinds.core.node;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
-import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
@@ -83,7 +83,7 @@ public final class Node implements Kind {
     }
 
     @Override
-    public Layout columns() {
+    public TableLayout columns() {
         return NodeTable.LAYOUT;
     }
 

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.JsonText;
 import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.model.IpNetwork;
@@ -22,7 +22,7 @@ final class NodeRules implements KindRules {
     private static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         taints(spec.get("taints").reportedAt("metadata.taints"));
         annotations(Field.root(object, problems).get("metadata", "annotations"));
@@ -65,7 +65,7 @@ final class NodeRules implements KindRules {
     }
 
     @Override
-    public void checkNew(ObjectNode object, Problems problems) {
+    public void checkNew(ObjectNode object, ValidationErrors problems) {
         resources(Field.root(object, problems).get("status"));
     }
 
@@ -78,7 +78,7 @@ final class NodeRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         Field old = Field.root(before, problems).get("spec");
         for (String name : List.of("podCIDRs", "providerID")) {
@@ -95,7 +95,7 @@ final class NodeRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         resources(status);
         Set<JsonNode> addresses = new HashSet<>();

@@ -5,8 +5,8 @@ import static io.kvorum.apimachinery.table.Row.UNKNOWN;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
 import io.kvorum.apimachinery.table.Column;
-import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
+import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -17,7 +17,7 @@ final class NodeTable {
     private static final String ROLE_PREFIX = "node-role.kubernetes.io/";
     private static final String ROLE = "kubernetes.io/role";
 
-    static final Layout LAYOUT = Layout.of(
+    static final TableLayout LAYOUT = TableLayout.of(
             NodeTable::cells,
             Column.named(),
             Column.text("Status", "Whether the node is ready and schedulable."),

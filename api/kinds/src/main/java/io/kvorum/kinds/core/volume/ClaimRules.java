@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.volume.ClaimSpecRules;
 import io.kvorum.kinds.pod.volume.VolumeWarnings;
@@ -27,7 +27,7 @@ final class ClaimRules implements KindRules {
             "NodeResizePending");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         ClaimSpecRules.check(Field.root(object, problems).get("spec"));
     }
 
@@ -36,11 +36,11 @@ final class ClaimRules implements KindRules {
     }
 
     @Override
-    public void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkMetadataChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field annotation = Field.root(object, problems).get("metadata", "annotations", CLASS_ANNOTATION);
         if (!annotation.is(Tree.text(before, "metadata", "annotations", CLASS_ANNOTATION))
                 && !assignsClass(object, before)) {
-            annotation.invalid(Problems.IMMUTABLE);
+            annotation.invalid(ValidationErrors.IMMUTABLE);
         }
     }
 
@@ -54,7 +54,7 @@ final class ClaimRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         JsonNode old = Tree.at(before, "spec");
         if (!immutablePart(object, object, before).equals(immutablePart(before, object, before))) {
@@ -99,7 +99,7 @@ final class ClaimRules implements KindRules {
     }
 
     @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
+    public void checkStatus(ObjectNode object, ValidationErrors problems) {
         Field status = Field.root(object, problems).get("status");
         status.get("capacity").entries().values().forEach(ClaimRules::notNegative);
         Field allocated = status.get("allocatedResources");
@@ -135,7 +135,7 @@ final class ClaimRules implements KindRules {
     @Override
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
         warnOfClassAnnotation(object, warnings);
-        VolumeWarnings.claim(Field.root(object, new Problems()).get("spec"), warnings);
+        VolumeWarnings.claim(Field.root(object, new ValidationErrors()).get("spec"), warnings);
     }
 
     static void warnOfClassAnnotation(ObjectNode object, List<String> warnings) {

@@ -4,9 +4,9 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.DeprecatedNodeLabels;
 import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.volume.ClaimSpecRules;
@@ -31,7 +31,7 @@ public final class PersistentVolumeRules implements KindRules {
             "failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone");
 
     @Override
-    public void check(ObjectNode object, Problems problems) {
+    public void check(ObjectNode object, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         common(spec, Tree.text(object, "metadata", "name"));
         capacity(spec.get("capacity"));
@@ -107,7 +107,7 @@ public final class PersistentVolumeRules implements KindRules {
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+    public void checkChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field spec = Field.root(object, problems).get("spec");
         JsonNode old = Tree.at(before, "spec");
         if (VolumeSourceRules.isChanged(spec.value(), old)) {
@@ -160,7 +160,7 @@ public final class PersistentVolumeRules implements KindRules {
         for (int i = 0; i < terms.size(); i++) {
             DeprecatedNodeLabels.warnOfTerm(
                     terms.get(i),
-                    Place.of("spec", "nodeAffinity", "required", "nodeSelectorTerms")
+                    ValidationPath.of("spec", "nodeAffinity", "required", "nodeSelectorTerms")
                             .index(i),
                     warnings);
         }

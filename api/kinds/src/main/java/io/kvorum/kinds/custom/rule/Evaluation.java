@@ -1,23 +1,23 @@
 package io.kvorum.kinds.custom.rule;
 
-import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.cel.Budget;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.cel.CostBudget;
 
 /** The evaluation of all CEL rules for one object, which share a cost budget. Not thread-safe. */
 final class Evaluation {
-    private final Problems problems;
-    private final Budget budget = Budget.ofRequest();
+    private final ValidationErrors problems;
+    private final CostBudget budget = CostBudget.ofRequest();
     private boolean isOver;
 
-    Evaluation(Problems problems) {
+    Evaluation(ValidationErrors problems) {
         this.problems = problems;
     }
 
-    Problems problems() {
+    ValidationErrors problems() {
         return problems;
     }
 
-    Budget budget() {
+    CostBudget budget() {
         return budget;
     }
 

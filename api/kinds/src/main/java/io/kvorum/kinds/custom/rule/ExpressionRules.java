@@ -1,8 +1,8 @@
 package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.cel.ValueType;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ public final class ExpressionRules {
     }
 
     /** @param before null for a new object */
-    public void check(JsonNode value, @Nullable JsonNode before, Place at, Problems problems) {
+    public void check(JsonNode value, @Nullable JsonNode before, ValidationPath at, ValidationErrors problems) {
         check(value, new Before(value, before, null), at, new Evaluation(problems));
     }
 
@@ -100,7 +100,7 @@ public final class ExpressionRules {
         }
     }
 
-    private void check(JsonNode value, Before before, Place at, Evaluation evaluation) {
+    private void check(JsonNode value, Before before, ValidationPath at, Evaluation evaluation) {
         if (value.isNull()) {
             return;
         }
@@ -118,7 +118,7 @@ public final class ExpressionRules {
         }
     }
 
-    private void object(ObjectNode object, Before before, Place at, Evaluation evaluation) {
+    private void object(ObjectNode object, Before before, ValidationPath at, Evaluation evaluation) {
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             String name = entry.getKey();
             ExpressionRules known = fields.get(name);
@@ -133,7 +133,7 @@ public final class ExpressionRules {
     }
 
     /** Only elements with keys can be correlated across an update. */
-    private void array(ArrayNode array, Before before, Place at, Evaluation evaluation) {
+    private void array(ArrayNode array, Before before, ValidationPath at, Evaluation evaluation) {
         if (items == null) {
             return;
         }

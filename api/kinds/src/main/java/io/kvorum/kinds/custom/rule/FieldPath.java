@@ -1,7 +1,7 @@
 package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +39,8 @@ public record FieldPath(List<Step> steps, JsonNode schema) {
         return end < text.length() || steps.isEmpty() ? Optional.empty() : Optional.of(new FieldPath(steps, here));
     }
 
-    Place below(Place place) {
-        Place at = place;
+    ValidationPath below(ValidationPath place) {
+        ValidationPath at = place;
         for (Step step : steps) {
             at = step.isField ? at.field(step.name) : at.key(step.name);
         }

@@ -1,7 +1,7 @@
 package io.kvorum.kinds.custom.rule;
 
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.cel.SchemaSizes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,17 +18,17 @@ final class RuleCosts {
 
     private static final double LEAST_NAMED = MOST_OF_SCHEMA / 100;
 
-    private record Contribution(Place at, double cost) {}
+    private record Contribution(ValidationPath at, double cost) {}
 
-    private final Problems problems;
+    private final ValidationErrors problems;
     private final List<Contribution> expensive = new ArrayList<>();
     private double total;
 
-    RuleCosts(Problems problems) {
+    RuleCosts(ValidationErrors problems) {
         this.problems = problems;
     }
 
-    Problems problems() {
+    ValidationErrors problems() {
         return problems;
     }
 
@@ -36,7 +36,7 @@ final class RuleCosts {
      * @param schema of the value that the rule is for
      * @param copies how many such values an object can have; infinite where only the size of a request limits them
      */
-    void add(ValidationRule rule, JsonNode schema, double copies, Place at) {
+    void add(ValidationRule rule, JsonNode schema, double copies, ValidationPath at) {
         ValidationRule.Costs costs = rule.highestCosts(schema);
         double cost = costs.ofTest() * (Double.isInfinite(copies) ? SchemaSizes.mostInRequest(schema) : copies);
         if (cost > MOST_OF_RULE) {
@@ -57,7 +57,7 @@ final class RuleCosts {
     }
 
     /** Reports an error if the total cost of all rules exceeds the budget. */
-    void reportTotal(Place schema) {
+    void reportTotal(ValidationPath schema) {
         if (total > MOST_OF_SCHEMA) {
             expensive.stream()
                     .sorted(Comparator.comparingDouble(Contribution::cost).reversed())

@@ -2,8 +2,8 @@ package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.cel.SchemaSizes;
 import io.kvorum.kinds.custom.rule.ExpressionRules.SelfType;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class RuleDefinitions {
     private RuleDefinitions() {}
 
     /** Compiles the rules of a structural schema and limits their cost. The rules of a part that already has a problem are not compiled. */
-    public static void check(JsonNode schema, Place at, Problems problems) {
+    public static void check(JsonNode schema, ValidationPath at, ValidationErrors problems) {
         RuleCosts costs = new RuleCosts(problems);
         List<String> invalid =
                 problems.causes().stream().map(cause -> cause.field()).toList();
@@ -34,7 +34,7 @@ public final class RuleDefinitions {
      * @param list the path of the enclosing list whose elements cannot be correlated across an update; null for none
      * @param copies how often the value can occur in one object; infinite inside an unbounded list or map
      */
-    private record Surroundings(@Nullable Place list, double copies) {
+    private record Surroundings(@Nullable ValidationPath list, double copies) {
         static final Surroundings NONE = new Surroundings(null, 1);
 
         Surroundings within(JsonNode structure) {
@@ -42,7 +42,7 @@ public final class RuleDefinitions {
             return new Surroundings(list, parts == 0 ? 0 : copies * parts);
         }
 
-        Surroundings inList(JsonNode structure, Place at) {
+        Surroundings inList(JsonNode structure, ValidationPath at) {
             boolean hasKeys = Tree.text(structure, "x-kubernetes-list-type").equals("map");
             return new Surroundings(list == null && !hasKeys ? at : list, within(structure).copies);
         }
@@ -51,7 +51,7 @@ public final class RuleDefinitions {
     /** @param invalid the paths that had problems before any rule was compiled */
     private record Pass(RuleCosts costs, List<String> invalid) {}
 
-    private static void check(JsonNode schema, boolean isResource, Surroundings around, Place at, Pass pass) {
+    private static void check(JsonNode schema, boolean isResource, Surroundings around, ValidationPath at, Pass pass) {
         for (Map.Entry<String, JsonNode> property :
                 Tree.at(schema, "properties").properties()) {
             check(property.getValue(), false, around, at.field("properties").key(property.getKey()), pass);
@@ -69,7 +69,8 @@ public final class RuleDefinitions {
         }
     }
 
-    private static void compile(List<ObjectNode> rules, SelfType self, Surroundings around, Place at, RuleCosts costs) {
+    private static void compile(
+            List<ObjectNode> rules, SelfType self, Surroundings around, ValidationPath at, RuleCosts costs) {
         if (!self.isKnown()) {
             costs.problems()
                     .internal(

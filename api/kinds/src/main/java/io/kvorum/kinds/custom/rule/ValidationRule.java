@@ -1,11 +1,11 @@
 package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
+import io.kvorum.cel.CompilationFailed;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.cel.Expression;
-import io.kvorum.cel.ExpressionRefused;
 import io.kvorum.cel.Expressions;
 import io.kvorum.cel.Scope;
 import io.kvorum.cel.ValueType;
@@ -27,7 +27,7 @@ final class ValidationRule {
     private final ObjectNode rule;
     private final SelfType self;
     private volatile @Nullable Compiled compiled;
-    private volatile @Nullable ExpressionRefused refused;
+    private volatile @Nullable CompilationFailed refused;
 
     ValidationRule(ObjectNode rule, SelfType self) {
         this.rule = rule;
@@ -39,8 +39,8 @@ final class ValidationRule {
             ValueType self, Expression test, @Nullable Expression message) {}
 
     /** Returns the compiled rule or throws its error. Either result is cached. */
-    private Compiled compiled() throws ExpressionRefused {
-        ExpressionRefused failure = refused;
+    private Compiled compiled() throws CompilationFailed {
+        CompilationFailed failure = refused;
         if (failure != null) {
             throw failure;
         }
@@ -49,7 +49,7 @@ final class ValidationRule {
             try {
                 known = compileRule();
                 compiled = known;
-            } catch (ExpressionRefused e) {
+            } catch (CompilationFailed e) {
                 refused = e;
                 throw e;
             }
@@ -57,7 +57,7 @@ final class ValidationRule {
         return known;
     }
 
-    private Compiled compileRule() throws ExpressionRefused {
+    private Compiled compileRule() throws CompilationFailed {
         ValueType type = self.type();
         Scope scope = scope(type);
         Expression test = Expressions.compile(Tree.text(rule, "rule"), scope, ValueType.BOOLEAN);
@@ -71,12 +71,12 @@ final class ValidationRule {
     private @Nullable Expression message(Scope scope) {
         try {
             return hasMessageExpression() ? compileMessage(scope) : null;
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             return null; // the definition was rejected, or stored by a release with other functions
         }
     }
 
-    private Expression compileMessage(Scope scope) throws ExpressionRefused {
+    private Expression compileMessage(Scope scope) throws CompilationFailed {
         return Expressions.compile(Tree.text(rule, "messageExpression"), scope, ValueType.TEXT);
     }
 
@@ -93,7 +93,7 @@ final class ValidationRule {
      *
      * @param list the path of an enclosing list whose elements cannot be correlated across an update, if any
      */
-    void compile(@Nullable Place list, Place at, Problems problems) {
+    void compile(@Nullable ValidationPath list, ValidationPath at, ValidationErrors problems) {
         try {
             compiled().test.checkNew();
             boolean usesOld = compiled().test.uses(OLD);
@@ -108,13 +108,13 @@ final class ValidationRule {
                         Tree.at(rule, "optionalOldSelf"),
                         "may not be set if oldSelf is not used in rule");
             }
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             problems.invalid(at.field("rule"), rule, complaint(e, "cel expression must evaluate to a bool"));
         }
         if (hasMessageExpression()) {
             try {
                 compileMessage(scope(self.type())).checkNew();
-            } catch (ExpressionRefused e) {
+            } catch (CompilationFailed e) {
                 problems.invalid(
                         at.field("messageExpression"),
                         rule,
@@ -134,24 +134,24 @@ final class ValidationRule {
             Map<String, JsonNode> schemas = Map.of("self", schema, OLD, schema);
             double ofMessage = known.message == null ? 0 : known.message.highestCost(schemas);
             return new Costs(known.test.highestCost(schemas), ofMessage);
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             return new Costs(0, 0);
         }
     }
 
     record Costs(double ofTest, double ofMessage) {}
 
-    private static String complaint(ExpressionRefused e, String ofType) {
+    private static String complaint(CompilationFailed e, String ofType) {
         return String.valueOf(e.getMessage()).startsWith("must evaluate") ? ofType : e.getMessage() + "";
     }
 
     /** @param schema of the value */
-    void check(JsonNode schema, JsonNode value, Before before, Place at, Evaluation evaluation) {
-        Problems problems = evaluation.problems();
+    void check(JsonNode schema, JsonNode value, Before before, ValidationPath at, Evaluation evaluation) {
+        ValidationErrors problems = evaluation.problems();
         Compiled known;
         try {
             known = compiled();
-        } catch (ExpressionRefused e) {
+        } catch (CompilationFailed e) {
             problems.invalid(at, "rule compile error: " + e.getMessage());
             return;
         }
@@ -214,8 +214,8 @@ final class ValidationRule {
         return Tree.text(rule, "message").isBlank() ? "failed rule: " + name() : name();
     }
 
-    private void report(JsonNode schema, JsonNode value, Place at, String message, Problems problems) {
-        Place place = FieldPath.of(Tree.text(rule, "fieldPath"), schema)
+    private void report(JsonNode schema, JsonNode value, ValidationPath at, String message, ValidationErrors problems) {
+        ValidationPath place = FieldPath.of(Tree.text(rule, "fieldPath"), schema)
                 .map(path -> path.below(at))
                 .orElse(at);
         switch (Tree.text(rule, "reason")) {

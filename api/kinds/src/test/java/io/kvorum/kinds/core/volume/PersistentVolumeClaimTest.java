@@ -3,7 +3,7 @@ package io.kvorum.kinds.core.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +50,7 @@ final class PersistentVolumeClaimTest {
     }
 
     private List<Cause> changes(ObjectNode next, ObjectNode before) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         kind.rules().checkChange(next, before, problems);
         return problems.causes();
     }
@@ -66,7 +66,7 @@ final class PersistentVolumeClaimTest {
                         + "|must be 'PersistentVolumeClaim' when referencing the default apiGroup"
             })
     void invalidDataSourceIsRejected(String source, String why) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         kind.rules().check(claim(source), problems);
         assertThat(problems.causes())
                 .singleElement()

@@ -3,8 +3,8 @@ package io.kvorum.kinds.custom.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.apimachinery.validation.ValidationPath;
 import io.kvorum.kinds.custom.SchemaDefinition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,17 +36,17 @@ final class ExpressionRulesTest {
                 .replaceAll("RULES(_OF_[A-Z]+)? ", ""));
     }
 
-    private static List<String> texts(Problems problems) {
+    private static List<String> texts(ValidationErrors problems) {
         return problems.causes().stream()
                 .map(cause -> cause.field() + ": " + cause.message())
                 .toList();
     }
 
     private static List<String> check(String place, String rule, String spec, @Nullable String before) {
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
         ExpressionRules.of(schema(place, rule), true)
                 .orElseThrow()
-                .check(object(spec), before == null ? null : object(before), Place.ROOT, problems);
+                .check(object(spec), before == null ? null : object(before), ValidationPath.ROOT, problems);
         return texts(problems);
     }
 
@@ -161,8 +161,8 @@ final class ExpressionRulesTest {
                 "WORD|{'rule':'self == oldSelf'}|[0].rule: Invalid value: \"self == oldSelf\": oldSelf cannot be used on the uncorrelatable portion of the schema within schema.properties\\[spec\\].properties\\[words\\]",
             })
     void aDefinitionIsRejectedForARuleThatCannotWork(String place, String rule, String problem) {
-        Problems problems = new Problems();
-        SchemaDefinition.check(Field.of(schema(place, rule), Place.of("schema"), problems), false);
+        ValidationErrors problems = new ValidationErrors();
+        SchemaDefinition.check(Field.of(schema(place, rule), ValidationPath.of("schema"), problems), false);
 
         assertThat(texts(problems))
                 .singleElement()
@@ -187,9 +187,9 @@ final class ExpressionRulesTest {
         ObjectNode schema = json("""
                 {'type':'object','properties':{'words':{'type':'array',%s'items':{%s},'x-kubernetes-validations':[
                  {'rule':'self.all(a, !self.exists(b, a != b && a.startsWith(b)))'}]}}}""".formatted(ofList == null ? "" : ofList, ofWord));
-        Problems problems = new Problems();
+        ValidationErrors problems = new ValidationErrors();
 
-        RuleDefinitions.check(schema, Place.of("schema"), problems);
+        RuleDefinitions.check(schema, ValidationPath.of("schema"), problems);
 
         if (problem == null) {
             assertThat(texts(problems)).isEmpty();

@@ -1,0 +1,119 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.NodeState;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.client.VolumeMatch;
+import java.net.HttpURLConnection;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Creates and deletes volume directories on nodes, through the API server's node proxy. Thread-safe; a failure is thrown. */
+final class NodeDirectories {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final KubernetesClient client;
+    private final StoragePaths paths;
+    private final HelperPods helperPods;
+
+    NodeDirectories(KubernetesClient client, StoragePaths paths) {
+        this.client = client;
+        this.paths = paths;
+        this.helperPods = new HelperPods(new ObjectApi(client));
+    }
+
+    /** @return true if the node can enforce the directory's size */
+    boolean make(HelperPods.Target target) {
+        String request = path(target.node(), target.place()) + "&bytes=" + target.bytes();
+        if (helperPods.isCustom(HelperPods.Script.SETUP)) {
+            helperPods.setUp(target);
+            return resize(request);
+        }
+        return isLimited(client.raw(request, "PUT", Map.of()));
+    }
+
+    /** The parent directory must exist; it is missing if the share is not mounted. */
+    void makeOnShare(HelperPods.Target target) {
+        if (helperPods.isCustom(HelperPods.Script.SETUP)) {
+            helperPods.setUp(target);
+        } else {
+            client.raw(path(target.node(), target.place()) + "&mounted=true", "PUT", Map.of());
+        }
+    }
+
+    /** Succeeds if the directory does not exist. */
+    void remove(PersistentVolume volume, String node, String path) {
+        VolumeDirectory place = paths.placeOf(path);
+        if (helperPods.isCustom(HelperPods.Script.TEARDOWN)) {
+            long bytes = Quantity.getAmountInBytes(
+                            volume.getSpec().getCapacity().get("storage"))
+                    .longValue();
+            boolean isOnShare = VolumeMatch.requiredNodes(volume).isEmpty();
+            helperPods.tearDown(
+                    new HelperPods.Target(volume.getMetadata().getName(), node, place, bytes, isOnShare), volume);
+        } else {
+            client.raw(path(node, place), "DELETE", Map.of());
+        }
+    }
+
+    /**
+     * Changes the size limit of an existing directory.
+     *
+     * @return true if the node can enforce it
+     */
+    boolean resize(String node, String path, long bytes) {
+        return resize(path(node, paths.placeOf(path)) + "&bytes=" + bytes);
+    }
+
+    private boolean resize(String request) {
+        try {
+            return isLimited(client.raw(request, "POST", Map.of()));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == HttpURLConnection.HTTP_BAD_METHOD) { // an older kubelet without size limits
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isLimited(String answer) {
+        return JSON.readTree(answer).path("limited").asBoolean(false);
+    }
+
+    /** The node that has the volume's directory, if it is still in the cluster. */
+    Optional<Node> nodeOf(PersistentVolume volume) {
+        return VolumeAnnotations.of(volume, VolumeProvisioner.ON_NODE)
+                .flatMap(name ->
+                        Optional.ofNullable(client.nodes().withName(name).get()))
+                .or(() -> client.nodes().list().getItems().stream()
+                        .filter(node -> VolumeMatch.isReachable(volume, node))
+                        .findFirst());
+    }
+
+    /** Any available node, for directories that all nodes share. */
+    Optional<Node> anyNode() {
+        return client.nodes().list().getItems().stream()
+                .filter(NodeState::isReady)
+                .findFirst();
+    }
+
+    /** An older kubelet, which supports only directories named after their volume, rejects others because {@code in} is missing. */
+    private static String path(String node, VolumeDirectory place) {
+        String agent = "/api/v1/nodes/%s/proxy/localVolumes/".formatted(node);
+        return place.isNamedAfterVolume()
+                ? agent + "%s?in=%s".formatted(place.name(), encoded(place.root()))
+                : agent + "named?root=%s&folder=%s".formatted(encoded(place.root()), encoded(place.name()));
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,17 @@
+package io.kvorum.servicelb;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The addresses and ports available to LoadBalancer Services.
+ *
+ * @param portsOfNodes ports reserved for access to the nodes, which no Service may use
+ * @param pool the virtual IPs that the servers announce
+ * @param virtualAddress the control plane's virtual IP, held by a running server
+ */
+public record LoadBalancerSettings(Set<Integer> portsOfNodes, AddressPool pool, Optional<String> virtualAddress) {
+    public LoadBalancerSettings {
+        portsOfNodes = Set.copyOf(portsOfNodes);
+    }
+}

@@ -1,0 +1,61 @@
+package io.kvorum.apiserver.aggregation;
+
+import io.kvorum.apiserver.proxy.ServiceRelay;
+import io.kvorum.http.Endpoint;
+import io.kvorum.http.Exchange;
+import io.kvorum.http.Headers;
+import io.kvorum.http.LocalCall;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The server behind an aggregated API. Thread-safe. */
+interface ExtensionApiServer {
+    /** A completely read response. */
+    record Document(int status, String text) {}
+
+    /** @param patience timeout for the start of the response; null for none */
+    void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException;
+
+    Document get(String path, Headers headers, Duration patience) throws IOException;
+
+    /** The pods of a Service. */
+    static ExtensionApiServer behind(ServiceRelay relay) {
+        return new ExtensionApiServer() {
+            @Override
+            public void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException {
+                relay.pass(exchange, headers, patience);
+            }
+
+            @Override
+            public Document get(String path, Headers headers, Duration patience) throws IOException {
+                HttpResponse<byte[]> answer = relay.get(path, headers, patience);
+                return new Document(answer.statusCode(), new String(answer.body(), StandardCharsets.UTF_8));
+            }
+        };
+    }
+
+    /** A part of this process. */
+    static ExtensionApiServer here(Endpoint endpoint) {
+        return new ExtensionApiServer() {
+            @Override
+            public void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException {
+                endpoint.handle(exchange);
+            }
+
+            @Override
+            public Document get(String path, Headers headers, Duration patience) throws IOException {
+                try (var answer = LocalCall.to(endpoint, List.of())
+                        .withAnswerDeadline(patience)
+                        .send("GET", path, headers, InputStream.nullInputStream())) {
+                    return new Document(
+                            answer.status(), new String(answer.body().readAllBytes(), StandardCharsets.UTF_8));
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,34 @@
+package io.kvorum.apiserver.fairness;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Computes Retry-After for a priority level. It grows while the overload lasts, so that rejected clients do not all retry at once. Not
+ * thread-safe.
+ */
+final class RetryAfter {
+    static final int MOST_SECONDS = 32;
+
+    private int seconds = 1;
+    private int refused;
+    private long since;
+
+    /**
+     * Counts a rejected request. Clients rejected in one interval, whose length is the Retry-After, return in the next.
+     *
+     * @param seats of the level: roughly the slow requests that it serves per second
+     * @param now from {@link System#nanoTime}
+     * @return Retry-After in seconds
+     */
+    int refuse(int seats, long now) {
+        long spans = (now - since) / TimeUnit.SECONDS.toNanos(seconds);
+        if (spans != 0) {
+            boolean isCrowded = spans == 1 && refused > (long) seats * seconds;
+            seconds = isCrowded ? Math.min(MOST_SECONDS, seconds * 2) : Math.max(1, seconds >> Math.clamp(spans, 1, 5));
+            refused = 0;
+            since = now;
+        }
+        refused++;
+        return seconds;
+    }
+}

@@ -1,0 +1,160 @@
+package io.kvorum.apiserver.handle;
+
+import io.kvorum.apimachinery.codec.MetadataOnly;
+import io.kvorum.apimachinery.codec.NegotiatedFormat;
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.status.ApiStatus.Cause;
+import io.kvorum.apimachinery.table.IncludeObject;
+import io.kvorum.apimachinery.table.TableLayout;
+import io.kvorum.apimachinery.table.Tables;
+import io.kvorum.apimachinery.type.GroupVersionResource;
+import io.kvorum.apiserver.memory.RequestCosts;
+import io.kvorum.apiserver.watch.EventEncoding;
+import io.kvorum.apiserver.watch.WatchResponder;
+import io.kvorum.registry.ListOptions;
+import io.kvorum.registry.LookupResult;
+import io.kvorum.registry.ObjectList;
+import io.kvorum.registry.Registry;
+import io.kvorum.registry.WatchOptions;
+import io.kvorum.registry.WatchOptions.InitialEvents;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles get, list and watch. Thread-safe. */
+final class ReadHandler {
+    private final Registry registry;
+    private final ResponseWriter answers;
+    private final Tables tables;
+    private final WatchResponder watches;
+
+    ReadHandler(Registry registry, ResponseWriter answers, Tables tables, WatchResponder watches) {
+        this.registry = registry;
+        this.answers = answers;
+        this.tables = tables;
+        this.watches = watches;
+    }
+
+    void get(ResourceRequest call) throws IOException {
+        LookupResult result = lookUp(call);
+        answers.staleness(call, result.staleSince());
+        answers.object(call, 200, result.object().orElseThrow(() -> call.path().notFound()));
+    }
+
+    /** A large object is dropped while the request waits for memory, and read again. */
+    private LookupResult lookUp(ResourceRequest call) {
+        LookupResult result = registry.seek(call.path(), call.parameter("resourceVersion"));
+        long cost = RequestCosts.ofResponse(
+                result.object().map(object -> object.value().length()).orElse(0));
+        if (!call.memory().work().tryGrow(cost)) {
+            result = null;
+            call.memory().work().await(cost);
+        }
+        return result != null ? result : registry.seek(call.path(), call.parameter("resourceVersion"));
+    }
+
+    void list(ResourceRequest call) throws IOException {
+        var _ = call.number("timeoutSeconds"); // only validated: the request's own time limit applies
+        if (call.exchange().query().first("sendInitialEvents").isPresent()) {
+            throw invalid(List.of(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list")));
+        }
+        ObjectList list = registry.list(call.type(), options(call));
+        call.memory().work().await(RequestCosts.ofResponse(list.items().largestBytes()));
+        answers.list(call, list);
+    }
+
+    static ListOptions options(ResourceRequest call) {
+        return new ListOptions(
+                call.namespace(),
+                call.selection(),
+                number(call, "limit"),
+                call.parameter("continue"),
+                call.parameter("resourceVersion"),
+                call.parameter("resourceVersionMatch"));
+    }
+
+    private static long number(ResourceRequest call, String name) {
+        return Math.max(0, call.number(name).orElse(0));
+    }
+
+    void watch(ResourceRequest call) throws IOException {
+        InitialEvents initial = initialEvents(call);
+        boolean wantsBookmarks = call.exchange().query().flag("allowWatchBookmarks");
+        long seconds = number(call, "timeoutSeconds");
+        watches.respond(
+                call.exchange(),
+                call.type(),
+                new WatchOptions(call.namespace(), call.selection(), call.parameter("resourceVersion"), initial),
+                encoding(call),
+                new WatchResponder.Terms(
+                        seconds == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)),
+                        wantsBookmarks,
+                        wantsBookmarks && initial == InitialEvents.ALWAYS,
+                        call.memory().work()));
+    }
+
+    private static InitialEvents initialEvents(ResourceRequest call) {
+        String field = "resourceVersionMatch";
+        String match = call.parameter(field);
+        boolean isAsked = call.exchange().query().first("sendInitialEvents").isPresent();
+        List<Cause> causes = new ArrayList<>();
+        if (isAsked && !match.equals("NotOlderThan")) {
+            causes.add(forbidden(field, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
+        }
+        if (!match.isEmpty() && !isAsked) {
+            causes.add(forbidden(
+                    field, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
+        }
+        if (!match.isEmpty() && !match.equals("NotOlderThan")) {
+            causes.add(new Cause(
+                    "FieldValueNotSupported",
+                    "Unsupported value: \"%s\": supported values: \"NotOlderThan\"".formatted(match),
+                    field));
+        }
+        if (!match.isEmpty() && !call.parameter("continue").isEmpty()) {
+            causes.add(forbidden(field, "resourceVersionMatch is forbidden when continue is provided"));
+        }
+        if (!causes.isEmpty()) {
+            throw invalid(causes);
+        }
+        if (!isAsked) {
+            return InitialEvents.AS_THE_VERSION_SAYS;
+        }
+        return call.exchange().query().flag("sendInitialEvents") ? InitialEvents.ALWAYS : InitialEvents.NEVER;
+    }
+
+    private static Cause forbidden(String field, String why) {
+        return new Cause("FieldValueForbidden", "Forbidden: " + why, field);
+    }
+
+    private static ApiException invalid(List<Cause> causes) {
+        return ApiException.invalid("ListOptions", "meta.k8s.io", "", causes);
+    }
+
+    private EventEncoding encoding(ResourceRequest call) {
+        NegotiatedFormat accepted = call.accepted();
+        return switch (accepted.representation()) {
+            case OBJECT -> new EventEncoding.Plain(accepted.encoding());
+            case METADATA, METADATA_LIST ->
+                new EventEncoding.Transformed(
+                        accepted.encoding(),
+                        accepted.metaVersion(),
+                        new FormKey(call.type().id(), "metadata", accepted.metaVersion()),
+                        (object, isFirst) -> MetadataOnly.of(object, accepted.metaVersion()));
+            case TABLE -> {
+                IncludeObject include = ResponseWriter.include(call);
+                TableLayout columns = call.kind().columns();
+                yield new EventEncoding.Transformed(
+                        accepted.encoding(),
+                        "",
+                        new FormKey(call.type().id(), "table " + include, accepted.metaVersion()),
+                        (object, isFirst) -> tables.ofEvent(columns, object, include, accepted.metaVersion(), isFirst));
+            }
+        };
+    }
+
+    /** Identifies an event encoding that watchers share. */
+    private record FormKey(GroupVersionResource resource, String form, String version) {}
+}

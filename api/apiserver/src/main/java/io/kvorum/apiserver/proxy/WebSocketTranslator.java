@@ -1,0 +1,141 @@
+package io.kvorum.apiserver.proxy;
+
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.http.Exchange;
+import io.kvorum.http.QueryParameters;
+import io.kvorum.http.websocket.Frame;
+import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.spdy.SpdyConnection;
+import io.kvorum.spdy.SpdyStream;
+import io.kvorum.spdy.StreamSink;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Translates exec and attach from the v5 WebSocket protocol, which can close a single channel, to SPDY streams for the kubelet.
+ * Container runtimes support only the older WebSocket protocol, in which a command never sees the end of its input.
+ */
+final class WebSocketTranslator {
+    static final String PROTOCOL = "v5.channel.k8s.io";
+    /** The protocol of the kubelet's streams, including the final status. */
+    static final String STREAMS = "v4.channel.k8s.io";
+
+    private static final int STDIN = 0;
+    private static final int STDOUT = 1;
+    private static final int STDERR = 2;
+    private static final int ERROR = 3;
+    private static final int RESIZE = 4;
+    /** Its messages name a channel that is over. */
+    private static final int END = 255;
+
+    private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+
+    private final WebSocket caller;
+    private final SpdyConnection kubelet;
+    private final Map<Integer, SpdyStream> towardsKubelet = new ConcurrentHashMap<>();
+
+    WebSocketTranslator(WebSocket caller, SpdyConnection kubelet) {
+        this.caller = caller;
+        this.kubelet = kubelet;
+    }
+
+    /** Accepts the WebSocket and reports the failure on its error channel, where clients of this protocol expect it. */
+    static void fail(Exchange exchange, String message) throws IOException {
+        try (WebSocket caller = WebSocket.accept(exchange, PROTOCOL)) {
+            new Channel(caller, ERROR)
+                    .accept(JsonMapper.shared()
+                            .writeValueAsBytes(
+                                    ApiException.internal(message).status().toJson()));
+        }
+    }
+
+    /** Returns when the client has received the command's exit status, or has disconnected. */
+    void run(QueryParameters query) throws IOException {
+        List<SpdyStream> towardsCaller = new ArrayList<>();
+        boolean hasTerminal = query.flag("tty");
+        towardsCaller.add(open("error", new Channel(caller, ERROR)));
+        if (query.flag("stdin")) {
+            towardsKubelet.put(STDIN, open("stdin", StreamSink.none()));
+        }
+        if (query.flag("stdout")) {
+            towardsCaller.add(open("stdout", new Channel(caller, STDOUT)));
+        }
+        if (query.flag("stderr") && !hasTerminal) {
+            towardsCaller.add(open("stderr", new Channel(caller, STDERR)));
+        }
+        if (hasTerminal) {
+            towardsKubelet.put(RESIZE, open("resize", StreamSink.none()));
+        }
+        Thread listening = Thread.ofVirtual().name("session-input").start(this::listen);
+        try {
+            for (SpdyStream stream : towardsCaller) {
+                while (!stream.awaitEnd(1, TimeUnit.HOURS)) {
+                    // A command may run for as long as it likes.
+                }
+            }
+            caller.sayGoodbye(WebSocket.NORMAL);
+            // Closing while the client still sends would discard the data that it has not read yet.
+            listening.join(LAST_WORDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private SpdyStream open(String type, StreamSink sink) throws IOException {
+        return kubelet.open(Map.of("streamtype", type), sink);
+    }
+
+    private void listen() {
+        try {
+            for (Frame message = caller.receive(); message != null; message = caller.receive()) {
+                pass(message.payload());
+            }
+        } catch (IOException _) {
+            // One side has disconnected.
+        } finally {
+            kubelet.close();
+        }
+    }
+
+    private void pass(byte[] message) throws IOException {
+        if (message.length == 0) {
+            return;
+        }
+        int channel = message[0] & 0xff;
+        if (channel == END) {
+            SpdyStream over = message.length < 2 ? null : towardsKubelet.remove(message[1] & 0xff);
+            if (over != null) {
+                over.finish();
+            }
+            return;
+        }
+        SpdyStream stream = towardsKubelet.get(channel);
+        if (stream != null && message.length > 1) {
+            stream.send(Arrays.copyOfRange(message, 1, message.length), message.length - 1);
+        }
+    }
+
+    /** Forwards stream data as messages prefixed with the channel number. */
+    private record Channel(WebSocket caller, int number) implements StreamSink {
+        @Override
+        public void accept(byte[] bytes) throws IOException {
+            byte[] message = new byte[bytes.length + 1];
+            message[0] = (byte) number;
+            System.arraycopy(bytes, 0, message, 1, bytes.length);
+            caller.send(new Frame(Frame.BINARY, true, message));
+            caller.flush();
+        }
+
+        @Override
+        public void end() {
+            // The close frame ends all channels.
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.kvorum.kinds.custom;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * An LRU cache of the regular expressions in schemas, each compiled on first use. They use RE2, as upstream does, so matching time
+ * depends only on the lengths of the pattern and the input. Thread-safe.
+ */
+public final class RegexCache {
+    /** The limit for one pattern, in instructions of about 50 bytes each. Typical patterns have a few hundred. */
+    private static final int LARGEST = 100_000;
+
+    /** The capacity in instructions and characters: several hundred typical patterns. */
+    private static final int ROOM = 200_000;
+
+    private final Map<String, Pattern> compiled = new LinkedHashMap<>(16, 0.75f, true);
+    private long used;
+
+    /** @throws PatternSyntaxException if the expression is not valid RE2 or is too large */
+    static Pattern compile(String expression) {
+        if (RegexProgramSize.of(expression) > LARGEST) {
+            throw new PatternSyntaxException("expression too large");
+        }
+        return Pattern.compile(expression);
+    }
+
+    /** @throws PatternSyntaxException as {@link #compile} */
+    synchronized Pattern of(String expression) {
+        Pattern known = compiled.get(expression);
+        if (known != null) {
+            return known;
+        }
+        Pattern pattern = compile(expression);
+        compiled.put(expression, pattern);
+        used += size(pattern);
+        Iterator<Pattern> eldest = compiled.values().iterator();
+        while (used > ROOM) {
+            used -= size(eldest.next());
+            eldest.remove();
+        }
+        return pattern;
+    }
+
+    private static long size(Pattern pattern) {
+        return (long) pattern.programSize() + pattern.pattern().length();
+    }
+
+    synchronized int count() {
+        return compiled.size();
+    }
+}

@@ -1,0 +1,138 @@
+package io.kvorum.registry;
+
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.Compare;
+import io.kvorum.mvcc.KeyValue;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.registry.cache.UnreadableValue;
+import io.kvorum.store.Fence;
+import io.kvorum.store.KeyScan;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Periodic maintenance on the leader: compacts history and deletes expired Events. Runs on its own thread; call {@link #start} and
+ * {@link #close} once each.
+ */
+final class StoreMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
+    private static final KeyRange EVENTS = KeyRange.prefix(Key.of("/registry/events/"));
+
+    private final Store store;
+    private final InstantSource clock;
+    private final RegistryConfiguration configuration;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable Fence fence;
+    private Revision reachedLastTime = Revision.ZERO;
+
+    StoreMaintenance(Store store, InstantSource clock, RegistryConfiguration configuration) {
+        this.store = store;
+        this.clock = clock;
+        this.configuration = configuration;
+    }
+
+    void start() {
+        lead();
+        Thread.ofVirtual().name("registry-housekeeping").start(this::run);
+    }
+
+    /** Subscribes to leadership changes. */
+    void lead() {
+        store.onLeadership(term -> fence = term);
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(configuration.history().toMillis(), TimeUnit.MILLISECONDS)) {
+                tick();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** One round; what fails is tried again at the next one. */
+    void tick() {
+        Fence term = fence;
+        Revision reached = store.status().revision();
+        if (term != null) {
+            try {
+                compact();
+                expireEvents(term);
+            } catch (StoreException e) {
+                LOG.atWarn().setCause(e).log("datastore maintenance failed, retrying at the next interval");
+            }
+        }
+        reachedLastTime = reached;
+    }
+
+    private void compact() {
+        if (store.status().compacted().isBefore(reachedLastTime)) {
+            store.compact(reachedLastTime);
+            LOG.atDebug().addKeyValue("revision", reachedLastTime).log("history compacted");
+        }
+    }
+
+    private void expireEvents(Fence term) {
+        Instant oldest = clock.instant().minus(configuration.eventLifetime());
+        for (KeyValue item : new KeyScan(store, EVENTS, Revision.ZERO)) {
+            if (lastSeen(item).isBefore(oldest)) {
+                delete(item, term);
+            }
+        }
+    }
+
+    private void delete(KeyValue item, Fence term) {
+        store.txn(
+                new Operation.Txn(
+                        List.of(Compare.isModifiedAt(item.key(), item.modified())),
+                        List.of(new Operation.DeleteRange(KeyRange.single(item.key()), false)),
+                        List.of()),
+                term);
+    }
+
+    /** Returns the latest timestamp in an Event. An unreadable Event, or one without a timestamp, is kept. */
+    private static Instant lastSeen(KeyValue item) {
+        ObjectNode event;
+        try {
+            event = ObjectFormat.parse(StoredValue.toJson(item.value()));
+        } catch (UnreadableValue e) {
+            return Instant.MAX;
+        }
+        Instant latest = Instant.MIN;
+        for (String text : List.of(
+                event.path("series").path("lastObservedTime").asString(""),
+                event.path("lastTimestamp").asString(""),
+                event.path("eventTime").asString(""),
+                event.path("metadata").path("creationTimestamp").asString(""))) {
+            Instant time = parse(text);
+            latest = time.isAfter(latest) ? time : latest;
+        }
+        return latest.equals(Instant.MIN) ? Instant.MAX : latest;
+    }
+
+    private static Instant parse(String text) {
+        try {
+            return text.isEmpty() ? Instant.MIN : Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            return Instant.MIN;
+        }
+    }
+}

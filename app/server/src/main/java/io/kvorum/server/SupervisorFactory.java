@@ -1,0 +1,73 @@
+package io.kvorum.server;
+
+import io.kvorum.apiserver.ApiServer;
+import io.kvorum.controlplane.ClusterNetwork;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.ClusterSettings;
+import io.kvorum.supervisor.JoinTokens;
+import io.kvorum.supervisor.NodeTunnels;
+import io.kvorum.supervisor.Route;
+import io.kvorum.supervisor.ServerComponent;
+import io.kvorum.supervisor.Supervisor;
+import io.kvorum.supervisor.SupervisorParts;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the supervisor, which receives all requests on the API port and passes API requests on. */
+record SupervisorFactory(ServerConfig config, ServerCertificates certificates, InstantSource clock) {
+    /**
+     * @param password the server token's password
+     * @param joinedBy receives the hostname or address through which a client with a valid token reached this server
+     * @param tunnels null if servers always connect to nodes directly
+     * @param parts components that contribute routes
+     */
+    Supervisor of(
+            Supplier<String> password,
+            ApiServer api,
+            Consumer<String> joinedBy,
+            @Nullable NodeTunnels tunnels,
+            List<ServerComponent> parts) {
+        List<Route> routes =
+                parts.stream().flatMap(part -> part.routes().stream()).toList();
+        return new Supervisor(
+                new SupervisorParts(
+                        config.serverFolder(),
+                        certificates,
+                        tokens(password),
+                        new ClusterApi(api, certificates.supervisor()),
+                        settings(),
+                        api::isReady,
+                        joinedBy,
+                        tunnels),
+                routes,
+                api,
+                clock);
+    }
+
+    private JoinTokens tokens(Supplier<String> password) {
+        String agentToken = config.tokens().agentToken();
+        if (agentToken == null) {
+            return new JoinTokens(password, password);
+        }
+        String agentPassword = ServerToken.parse(agentToken).password();
+        return new JoinTokens(password, () -> agentPassword);
+    }
+
+    private ClusterSettings settings() {
+        ClusterNetwork network = config.network();
+        return new ClusterSettings(
+                network.clusterCidr().toString(),
+                network.serviceCidr().toString(),
+                network.clusterDns(),
+                network.clusterDomain(),
+                config.cluster().flannelBackend(),
+                config.cluster().leadsServices(),
+                config.cluster().critical());
+    }
+}

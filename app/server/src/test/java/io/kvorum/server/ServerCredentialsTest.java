@@ -1,0 +1,108 @@
+package io.kvorum.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.certificates.TokenFiles;
+import io.kvorum.controlplane.DataDirectoryLock;
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.server.config.ServerConfig.AdminKubeconfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ServerCredentialsTest {
+    private static final String CA = "-----BEGIN CERTIFICATE-----\n";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void tokenSurvivesARestartAndPinsTheCa() throws IOException {
+        ServerToken first = TokenFiles.ensure(folder, null, CA);
+        ServerToken second = TokenFiles.ensure(folder, null, CA);
+
+        assertThat(second).isEqualTo(first);
+        assertThat(first.caHash()).isEqualTo(ServerToken.hash(CA));
+        assertThat(Files.readString(folder.resolve("node-token"))).isEqualTo(first.secureForm() + "\n");
+    }
+
+    @Test
+    void differentTokenIsRejected() {
+        TokenFiles.ensure(folder, "one", CA);
+
+        assertThatThrownBy(() -> TokenFiles.ensure(folder, "two", CA))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("a different token");
+        assertThat(TokenFiles.ensure(folder, "one", CA).hasPassword("one")).isTrue();
+    }
+
+    @Test
+    void emptyTokenFileAfterAPowerLossGetsTheConfiguredToken() throws IOException {
+        TokenFiles.ensure(folder, "one", CA);
+        Files.writeString(folder.resolve("token"), "");
+
+        assertThatThrownBy(() -> TokenFiles.ensure(folder, null, CA))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("is empty; write the cluster's token into it");
+        assertThat(TokenFiles.ensure(folder, "one", CA).password()).isEqualTo("one");
+    }
+
+    @Test
+    void agentTokenFileLinksToTheServerTokenUnlessAgentsHaveTheirOwn() throws IOException {
+        ServerToken token = TokenFiles.ensure(folder, "one", CA);
+        TokenFiles.showForAgents(folder, null, token);
+        assertThat(folder.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
+
+        TokenFiles.showForAgents(folder, "of-agents", token);
+        assertThat(Files.readString(folder.resolve("agent-token")))
+                .isEqualTo("K10%s::node:of-agents\n".formatted(token.caHash()));
+        assertThat(folder.resolve("token")).hasContent(token.secureForm());
+
+        TokenFiles.showForAgents(folder, null, token);
+        assertThat(folder.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
+    }
+
+    @Test
+    void tokenFileReadableByOthersIsRejected() throws IOException {
+        TokenFiles.ensure(folder, null, CA);
+        Files.setPosixFilePermissions(folder.resolve("token"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThatThrownBy(() -> TokenFiles.ensure(folder, null, CA))
+                .isInstanceOf(PkiException.class)
+                .hasMessageContaining("chmod 600");
+    }
+
+    @Test
+    void kubeconfigHasTheConfiguredModeAndReplacesTheOldFile() throws IOException {
+        ServerCertificates certificates =
+                ServerCertificates.open(folder.resolve("tls"), InstantSource.fixed(Instant.EPOCH));
+        Path file = folder.resolve("etc/k3s.yaml");
+        Files.createDirectories(folder.resolve("etc"));
+        Files.writeString(file, "damaged: [");
+
+        AdminKubeconfigFile.write(
+                new AdminKubeconfig(file, "rw-r--r--", null), certificates.serverCaPem(), certificates.admin(), 6443);
+
+        assertThat(Files.readString(file)).contains("server: https://127.0.0.1:6443");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r--r--");
+    }
+
+    @Test
+    void secondProcessCannotLockTheDataDirectory() throws IOException {
+        try (DataDirectoryLock _ = DataDirectoryLock.take(folder)) {
+            assertThatThrownBy(() -> DataDirectoryLock.take(folder))
+                    .isInstanceOfAny(OperatorError.class, java.nio.channels.OverlappingFileLockException.class);
+        }
+        DataDirectoryLock.take(folder).close();
+    }
+}

@@ -1,0 +1,41 @@
+package io.kvorum.apimachinery.codec;
+
+import org.jspecify.annotations.Nullable;
+
+/** A path in a document, linked from the leaf to the root so that it is formatted only when needed. */
+record DocumentPath(@Nullable DocumentPath parent, String name, boolean isIndex) {
+    static final DocumentPath ROOT = new DocumentPath(null, "", false);
+
+    /** Longer than any valid key; paths are repeated in messages. */
+    private static final int MAX_NAME_CHARS = 320;
+
+    DocumentPath field(String field) {
+        return new DocumentPath(
+                this, field.length() > MAX_NAME_CHARS ? field.substring(0, MAX_NAME_CHARS) + "..." : field, false);
+    }
+
+    DocumentPath index(int index) {
+        return new DocumentPath(this, "[" + index + "]", true);
+    }
+
+    /** Such as {@code spec.containers[0].image}. */
+    String indexed() {
+        return text(true);
+    }
+
+    /** Such as {@code spec.containers.image}, as Go's JSON errors name it. */
+    String plain() {
+        return text(false);
+    }
+
+    private String text(boolean withIndices) {
+        if (parent == null) {
+            return name;
+        }
+        String above = parent.text(withIndices);
+        if (isIndex) {
+            return withIndices ? above + name : above;
+        }
+        return above.isEmpty() ? name : above + "." + name;
+    }
+}

@@ -1,0 +1,65 @@
+package io.kvorum.files;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Creates, syncs and deletes directories. Stateless. */
+public final class Directories {
+    private Directories() {}
+
+    /** Creates the directory and its parents with owner-only permissions. */
+    public static void createPrivate(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(
+                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
+    }
+
+    /**
+     * Syncs the content of a file or the entries of a directory to disk. New and renamed files are durable only after their directory is
+     * synced.
+     */
+    public static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Syncs the directory recursively. */
+    public static void syncAll(Path folder) throws IOException {
+        try (Stream<Path> found = Files.walk(folder)) {
+            for (Path each : found.filter(path -> Files.isRegularFile(path) || Files.isDirectory(path))
+                    .toList()) {
+                sync(each);
+            }
+        }
+    }
+
+    public static boolean isEmpty(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.findAny().isEmpty();
+        }
+    }
+
+    /** Returns the sorted entries of a directory; empty if it does not exist. */
+    public static List<String> names(Path folder) throws IOException {
+        try (Stream<Path> found = Files.list(folder)) {
+            return found.map(each -> each.getFileName().toString()).sorted().toList();
+        } catch (NoSuchFileException | NotDirectoryException none) {
+            return List.of();
+        }
+    }
+
+    /** Deletes a file or directory recursively without following symbolic links. Does nothing if it does not exist. */
+    public static void delete(Path path) throws IOException {
+        TreeDeletion.delete(path);
+    }
+}

@@ -1,0 +1,24 @@
+package io.kvorum.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoriesTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void pathThatIsNotADirectoryHasNoEntries() throws IOException {
+        Path file = Files.createFile(folder.resolve("b"));
+        Files.createDirectory(folder.resolve("a"));
+
+        assertThat(Directories.names(folder)).containsExactly("a", "b");
+        assertThat(Directories.names(file)).isEmpty();
+        assertThat(Directories.names(folder.resolve("c"))).isEmpty();
+    }
+}

@@ -1,0 +1,193 @@
+package io.kvorum.http;
+
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.http2.HTTP2Cipher;
+import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.RateControl;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Configures and runs a Jetty server; no other class sets Jetty's options. Started and stopped once. */
+final class JettyListener {
+    private static final Logger log = LoggerFactory.getLogger(JettyListener.class);
+    /** A client of the API keeps one connection with a stream per watch: upstream's 250 is small for dashboards. */
+    private static final int MAX_STREAMS = 1000;
+
+    private static final int RESPONSE_HEADER_BYTES = 32 * 1024;
+    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+
+    private final HttpConfig config;
+    private final InFlightRequests running = new InFlightRequests();
+    private final Server server;
+    private final List<ServerConnector> connectors = new ArrayList<>();
+
+    JettyListener(HttpConfig config, @Nullable Tls tls, Endpoint endpoint) {
+        this.config = config;
+        this.server = new Server(threads(config.listen().size()));
+        for (InetSocketAddress address : config.listen()) {
+            connectors.add(connector(address, tls));
+        }
+        connectors.forEach(server::addConnector);
+        server.addBean(new NetworkConnectionLimit(config.maxConnections(), server));
+        server.setHandler(new EndpointHandler(endpoint, config, running));
+        server.setErrorHandler(JettyListener::sendPlainError);
+        server.setStopTimeout(0);
+    }
+
+    void start() {
+        for (ServerConnector connector : connectors) {
+            open(connector);
+        }
+        try {
+            server.start();
+        } catch (Exception e) {
+            closeConnectors();
+            throw new IllegalStateException("failed to start the HTTP server: " + e.getMessage(), e);
+        }
+    }
+
+    List<InetSocketAddress> addresses() {
+        return connectors.stream()
+                .map(connector -> new InetSocketAddress(connector.getHost(), connector.getLocalPort()))
+                .toList();
+    }
+
+    void refuseNew() {
+        closeConnectors();
+    }
+
+    boolean stop(Duration deadline) {
+        running.closeGate();
+        closeConnectors();
+        boolean isQuiet = running.awaitNone(deadline);
+        if (!isQuiet) {
+            running.interruptAll();
+            running.awaitNone(LAST_WORDS);
+        }
+        try {
+            server.stop();
+        } catch (Exception e) {
+            log.atWarn().setCause(e).log("failed to stop the HTTP server");
+        }
+        return isQuiet;
+    }
+
+    private void open(ServerConnector connector) {
+        try {
+            connector.open();
+        } catch (Exception e) {
+            closeConnectors();
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new BindFailed(new InetSocketAddress(connector.getHost(), connector.getPort()), cause);
+        }
+    }
+
+    private void closeConnectors() {
+        connectors.forEach(ServerConnector::close);
+    }
+
+    /** These threads only move bytes; requests run on virtual threads. Each connector holds two of them. */
+    private static QueuedThreadPool threads(int listeners) {
+        QueuedThreadPool pool = new QueuedThreadPool(2 * listeners + 8, 2 * listeners + 1);
+        pool.setName("http");
+        pool.setDaemon(true);
+        pool.setReservedThreads(0);
+        return pool;
+    }
+
+    private ServerConnector connector(InetSocketAddress address, @Nullable Tls tls) {
+        HttpConfiguration http = httpConfiguration();
+        ConnectionFactory[] factories =
+                tls == null ? new ConnectionFactory[] {new EagerChunkTermination(http)} : secure(http, tls);
+        ServerConnector connector = new ServerConnector(server, 1, 1, factories);
+        connector.setHost(address.getHostString());
+        connector.setPort(address.getPort());
+        connector.setIdleTimeout(config.idleTimeout().toMillis());
+        connector.setAcceptQueueSize(512);
+        return connector;
+    }
+
+    private HttpConfiguration httpConfiguration() {
+        HttpConfiguration http = new HttpConfiguration();
+        http.setSendServerVersion(false);
+        http.setRequestHeaderSize(config.headerLimitBytes());
+        http.setResponseHeaderSize(RESPONSE_HEADER_BYTES);
+        // Jetty does not route by path here: routing and authorization use only the decoded path of Exchange.
+        http.setUriCompliance(UriCompliance.UNSAFE);
+        return http;
+    }
+
+    private static ConnectionFactory[] secure(HttpConfiguration http, Tls tls) {
+        http.addCustomizer(new SecureRequestCustomizer(false));
+        HTTP2ServerConnectionFactory http2 = new HTTP2ServerConnectionFactory(http);
+        http2.setMaxConcurrentStreams(MAX_STREAMS);
+        http2.setStreamIdleTimeout(0);
+        http2.setRateControlFactory(new RateControl.Factory() {
+            @Override
+            public RateControl newRateControl(EndPoint endPoint) {
+                return new FrameRateLimit(() -> endPoint.getConnection().getBytesOut());
+            }
+        });
+        ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory("h2", "http/1.1");
+        alpn.setDefaultProtocol("http/1.1");
+        SslConnectionFactory ssl = new CoalescingTls(sslFactory(tls), alpn.getProtocol());
+        return new ConnectionFactory[] {ssl, alpn, http2, new EagerChunkTermination(http)};
+    }
+
+    private static SslContextFactory.Server sslFactory(Tls tls) {
+        SslContextFactory.Server factory = new SslContextFactory.Server();
+        factory.setSslContext(sslContext(tls));
+        factory.setIncludeProtocols(tls.rules().versions().toArray(String[]::new));
+        if (!tls.rules().cipherSuites().isEmpty()) {
+            factory.setIncludeCipherSuites(tls.rules().cipherSuites().toArray(String[]::new));
+        }
+        factory.setCipherComparator(HTTP2Cipher.COMPARATOR);
+        factory.setSniRequired(false);
+        factory.setWantClientAuth(tls.clientCertificates() == Tls.ClientCertificates.WANTED);
+        factory.setNeedClientAuth(tls.clientCertificates() == Tls.ClientCertificates.NEEDED);
+        return factory;
+    }
+
+    private static SSLContext sslContext(Tls tls) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {tls.keys()}, new TrustManager[] {tls.trust()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JVM does not support TLS", e);
+        }
+    }
+
+    /** For requests that Jetty itself rejects, such as malformed ones. */
+    private static boolean sendPlainError(Request request, Response response, Callback callback) {
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain");
+        Content.Sink.write(response, true, HttpStatus.getMessage(response.getStatus()) + "\n", callback);
+        return true;
+    }
+}

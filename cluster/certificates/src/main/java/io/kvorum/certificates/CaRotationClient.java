@@ -1,0 +1,104 @@
+package io.kvorum.certificates;
+
+import io.kvorum.membership.SupervisorClient;
+import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.CertificateAuthority;
+import io.kvorum.pki.ServerToken;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Asks the local server to rotate the cluster's CAs, to those in a directory or to generated ones. Not thread-safe. */
+public final class CaRotationClient {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private final Path serverFolder;
+    private final URI server;
+    private final InstantSource clock;
+
+    /** @param serverFolder {@code <data-dir>/server} of a local server */
+    public CaRotationClient(Path serverFolder, URI server, InstantSource clock) {
+        this.serverFolder = serverFolder;
+        this.server = server;
+        this.clock = clock;
+    }
+
+    /**
+     * Rotates to the files in {@code <folder>/tls}, named as in a server's directory. CAs without a file are unchanged.
+     *
+     * @param isForced true to accept CAs that no current CA has signed
+     * @throws OperatorError if there are no files, or the server rejects them
+     */
+    public void rotate(Path folder, boolean isForced) {
+        ObjectNode document = JsonMapper.shared().createObjectNode();
+        try {
+            for (CaFiles files : CaFiles.ALL) {
+                put(document, files.name(), folder.resolve("tls/" + files.file() + ".crt"));
+                put(document, files.keyName(), folder.resolve("tls/" + files.file() + ".key"));
+            }
+            put(document, CaFiles.SERVICE_KEY, folder.resolve("tls/" + CaFiles.SERVICE_KEY_FILE));
+        } catch (IOException e) {
+            throw new OperatorError("cannot read the CA files in " + folder, e);
+        }
+        if (document.isEmpty()) {
+            throw new OperatorError(
+                    "no CA files found in %s; expected files such as server-ca.crt and server-ca.key, or service.key"
+                            .formatted(folder.resolve("tls")));
+        }
+        send(document, isForced);
+    }
+
+    private static void put(ObjectNode document, String name, Path file) throws IOException {
+        if (Files.exists(file)) {
+            put(document, name, Files.readString(file));
+        }
+    }
+
+    private static void put(ObjectNode document, String name, String text) {
+        document.putObject(name)
+                .put("Content", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Generates new CAs, each cross-signed by the current one. */
+    public void rotate() {
+        ObjectNode document = JsonMapper.shared().createObjectNode();
+        for (CaFiles files : CaFiles.ALL) {
+            Path certificates = serverFolder.resolve("tls/" + files.file() + ".crt");
+            if (!Files.isReadable(certificates)) {
+                throw new OperatorError(
+                        ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
+                                        + "not the default")
+                                .formatted(certificates));
+            }
+            CertificateAuthority.Successor successor = CertificateAuthority.openOrCreate(
+                            serverFolder.resolve("tls"), files.file(), files.label(), clock)
+                    .successor(files.label());
+            put(document, files.name(), successor.certificatesPem());
+            put(document, files.keyName(), successor.keyPem());
+        }
+        send(document, false);
+    }
+
+    private void send(ObjectNode document, boolean isForced) {
+        try (SupervisorClient supervisor = SupervisorClient.connect(server, token())) {
+            supervisor.put(
+                    CaRotation.PATH + (isForced ? "?force=true" : ""),
+                    document.toString().getBytes(StandardCharsets.UTF_8),
+                    LIMIT);
+        } catch (IOException | SupervisorRejected e) {
+            throw new OperatorError("failed to rotate the CA certificates: " + e.getMessage(), e);
+        }
+    }
+
+    private ServerToken token() throws IOException {
+        return ServerToken.parse(Files.readString(serverFolder.resolve("token")));
+    }
+}

@@ -1,0 +1,47 @@
+package io.kvorum.certificates;
+
+import io.kvorum.pki.LeafFiles;
+import io.kvorum.supervisor.BootstrapFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+
+/** A server's CAs on disk, with the certificates they signed. Not thread-safe; requires the data directory lock. */
+public final class ServerCaStore {
+    private ServerCaStore() {}
+
+    /**
+     * Replaces the CAs and keeps a backup of the old ones. The next start issues certificates from the new CAs.
+     *
+     * @param document the bootstrap data
+     * @param afterStep called after every change on disk
+     */
+    public static void replace(Path serverFolder, Path agentFolder, byte[] document, Instant now, Runnable afterStep)
+            throws IOException {
+        Path tls = serverFolder.resolve("tls");
+        if (Files.exists(tls)) {
+            Files.move(tls, free(serverFolder, "tls-", now), StandardCopyOption.ATOMIC_MOVE);
+            afterStep.run();
+        }
+        new BootstrapFiles(serverFolder).write(document);
+        afterStep.run();
+        for (String leaf : List.of("client-kubelet", "serving-kubelet", "client-kube-proxy")) {
+            var files = new LeafFiles(agentFolder, leaf);
+            Files.deleteIfExists(files.certificateFile());
+            Files.deleteIfExists(files.keyFile());
+            afterStep.run();
+        }
+    }
+
+    /** An unused file name with a timestamp in seconds. */
+    public static Path free(Path folder, String prefix, Instant now) {
+        long seconds = now.getEpochSecond();
+        while (Files.exists(folder.resolve(prefix + seconds))) {
+            seconds++;
+        }
+        return folder.resolve(prefix + seconds);
+    }
+}

@@ -1,0 +1,77 @@
+package io.kvorum.certificates;
+
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.mvcc.Compare;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shares the additional SANs of the API server certificate through the store, because a load balancer may route a client to any server.
+ * A virtual thread polls for new ones. Thread-safe.
+ */
+public final class SharedServingSans implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedServingSans.class);
+    private static final String PREFIX = "/kvorum/serving-names/";
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+    private final Store store;
+    private final ServingCertificate certificate;
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    SharedServingSans(Store store, ServingCertificate certificate) {
+        this.store = store;
+        this.certificate = certificate;
+        Thread.ofVirtual().name("serving-names").start(this::run);
+    }
+
+    private void run() {
+        try {
+            do {
+                look();
+            } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look() {
+        try {
+            var all = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
+            store.range(all, Consistency.SERIALIZABLE)
+                    .answer()
+                    .items()
+                    .forEach(item -> certificate.learn(item.key().bytes().utf8().substring(PREFIX.length())));
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to read the shared API server SANs");
+        }
+    }
+
+    /** Records that a client with a valid token used this name or address. */
+    void tell(String host) {
+        if (!certificate.learn(host)) {
+            return;
+        }
+        Key key = Key.of(PREFIX + host);
+        try {
+            store.txn(new Operation.Txn(
+                    List.of(Compare.isMissing(key)), List.of(new Operation.Put(key, Bytes.EMPTY)), List.of()));
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to share a SAN with the other servers");
+        }
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

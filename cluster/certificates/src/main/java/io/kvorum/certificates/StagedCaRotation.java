@@ -1,0 +1,116 @@
+package io.kvorum.certificates;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.secretsencryption.BootstrapData;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * New CAs, staged on disk for the server's next start. If a start is interrupted while applying them, the next one
+ * finishes. Not thread-safe.
+ *
+ * <pre>
+ *  server/authorities-next.json   the staged CAs
+ *  server/tls/rotation            the rotation that the current CAs belong to
+ *  server/tls-1770638400          a backup of the previous files
+ * </pre>
+ */
+public final class StagedCaRotation {
+    private static final Logger LOG = LoggerFactory.getLogger(StagedCaRotation.class);
+    private static final String ROTATION = "Rotation";
+
+    private StagedCaRotation() {}
+
+    /** Marks the document so that servers detect the rotation. K3s ignores unknown fields. */
+    static void mark(ObjectNode document, Instant now) {
+        document.putObject(ROTATION).put("Timestamp", now.toString());
+    }
+
+    private static String rotationOf(byte[] document) {
+        return JsonMapper.shared()
+                .readTree(document)
+                .path(ROTATION)
+                .path("Timestamp")
+                .asString("");
+    }
+
+    /**
+     * Stages the CAs unless this server already has them.
+     *
+     * @return true if they are new
+     */
+    static boolean keep(Path serverFolder, byte[] document) throws IOException {
+        String rotation = rotationOf(document);
+        Path staged = staged(serverFolder);
+        boolean isKnown = rotation.isEmpty()
+                || rotation.equals(read(taken(serverFolder)))
+                || (Files.exists(staged) && rotation.equals(rotationOf(Files.readAllBytes(staged))));
+        if (isKnown) {
+            return false;
+        }
+        if (isPresent(serverFolder, document)) { // this server joined after the rotation, or was restored
+            AtomicFile.write(taken(serverFolder), rotation + "\n", "rw-------");
+            return false;
+        }
+        AtomicFile.write(staged, new String(document, StandardCharsets.UTF_8), "rw-------");
+        return true;
+    }
+
+    /** Returns true if this server has the document's CAs. Some K3s documents have no etcd CAs. */
+    static boolean isPresent(Path serverFolder, byte[] document) throws IOException {
+        JsonNode all = JsonMapper.shared().readTree(document);
+        for (CaFiles files : CaFiles.ALL) {
+            if (!isPresent(serverFolder, files.file() + ".crt", all.path(files.name()))) {
+                return false;
+            }
+        }
+        return isPresent(serverFolder, CaFiles.SERVICE_KEY_FILE, all.path(CaFiles.SERVICE_KEY));
+    }
+
+    private static boolean isPresent(Path serverFolder, String name, JsonNode given) throws IOException {
+        Path file = serverFolder.resolve("tls/" + name);
+        String present = Files.exists(file) ? Base64.getEncoder().encodeToString(Files.readAllBytes(file)) : "";
+        String wanted = given.path("Content").asString("");
+        return wanted.isEmpty() || wanted.equals(present);
+    }
+
+    private static Path staged(Path serverFolder) {
+        return serverFolder.resolve("authorities-next.json");
+    }
+
+    private static Path taken(Path serverFolder) {
+        return serverFolder.resolve("tls/rotation");
+    }
+
+    private static String read(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file).strip() : "";
+    }
+
+    /** Replaces the current CAs with the staged ones. Startup then reissues the certificates. */
+    public static void takeOver(Path serverFolder, Path agentFolder, Instant now) {
+        Path staged = staged(serverFolder);
+        if (!Files.exists(staged)) {
+            return;
+        }
+        try {
+            byte[] document = Files.readAllBytes(staged);
+            // the secrets encryption keys are synced separately, and may have changed since staging
+            ServerCaStore.replace(serverFolder, agentFolder, BootstrapData.withoutEncryption(document), now, () -> {});
+            AtomicFile.write(taken(serverFolder), rotationOf(document) + "\n", "rw-------");
+            Files.delete(staged);
+            LOG.atWarn().log("applied the cluster's new CA certificates");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot apply the cluster's new CA certificates", e);
+        }
+    }
+}

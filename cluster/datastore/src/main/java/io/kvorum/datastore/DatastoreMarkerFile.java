@@ -1,0 +1,67 @@
+package io.kvorum.datastore;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.model.OperatorError;
+import io.kvorum.sql.Datastore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * A file that records which datastore a server uses, if the data directory does not show it. Without it, a server that lost its
+ * endpoint, for example in a reinstallation, would create a new cluster and delete the old cluster's pods. Not thread-safe.
+ *
+ * @param serverFolder {@code <data-dir>/server}
+ */
+public record DatastoreMarkerFile(Path serverFolder) {
+    private Path file() {
+        return serverFolder.resolve("db/server/datastore");
+    }
+
+    /** K3s's default {@code state.db} needs no record. */
+    public void write(SelectedDatastore datastore) {
+        if (Datastore.defaultIn(serverFolder).file().equals(datastore.file())) {
+            delete();
+        } else {
+            AtomicFile.write(file(), datastore.name() + "\n", "rw-------");
+        }
+    }
+
+    void delete() {
+        try {
+            Files.deleteIfExists(file());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + file(), e);
+        }
+    }
+
+    /** @throws OperatorError if the data directory shows that the server belonged to a cluster, so the empty datastore is the wrong one */
+    public void rejectEmpty(SelectedDatastore datastore) {
+        Path tls = serverFolder.resolve("tls");
+        // Kvorum creates db/server before the CAs.
+        boolean ranK3s = datastore.isShared()
+                && Files.exists(tls.resolve("server-ca.crt"))
+                && !Files.exists(serverFolder.resolve("db/server"));
+        if (Files.exists(file()) || ranK3s) {
+            throw new OperatorError(
+                    ("%s holds no cluster, but this server belongs to one. Check the host, database and schema in"
+                                    + " --datastore-endpoint, or restore the database; to start a new, empty cluster instead, delete %s")
+                            .formatted(datastore.name(), ranK3s ? tls : file()));
+        }
+    }
+
+    /** @throws OperatorError if another datastore is recorded */
+    void refuseNewCluster() {
+        if (!Files.exists(file())) {
+            return;
+        }
+        try {
+            throw new OperatorError(("this server's cluster is in another datastore (%s): set --datastore-endpoint or "
+                            + "K3S_DATASTORE_ENDPOINT; to start a new cluster instead, delete %s")
+                    .formatted(Files.readString(file()).strip(), file()));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file(), e);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.kvorum.datastore;
+
+import io.kvorum.certificates.SharedBootstrapData;
+import io.kvorum.files.AtomicFile;
+import io.kvorum.files.Directories;
+import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.OperatorError;
+import io.kvorum.snapshot.restore.StoreCopy;
+import io.kvorum.sql.SqlStore;
+import io.kvorum.store.Fence;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates a cluster from another datastore to embedded etcd, for {@code --cluster-init} or so that other servers can join.
+ * An interrupted or failed migration leaves the old datastore unchanged. The next start repeats it, unless it failed and was
+ * requested through {@link MigrationRequest}. Used by the starting thread.
+ *
+ * <pre>
+ *  db/state.db            the old data, until the new etcd is in place
+ *  db/etcd/moved          the path of the SQLite file that is still to be renamed
+ *  db/state.db.migrated   the old data, kept for rollback
+ * </pre>
+ */
+public final class DatastoreMigration {
+    private static final Logger LOG = LoggerFactory.getLogger(DatastoreMigration.class);
+    private static final String MARK = "moved";
+
+    /** Longer than a shared datastore takes to replace a killed leader. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
+
+    private final DatastoreSettings config;
+    private final InstantSource clock;
+    private final RestoreDirectories folders;
+
+    public DatastoreMigration(DatastoreSettings config, InstantSource clock, RestoreDirectories folders) {
+        this.config = config;
+        this.clock = clock;
+        this.folders = folders;
+    }
+
+    /** Migrates if necessary. Afterwards, the data is in this server's embedded etcd. */
+    public void run() {
+        var changeOver = new MigrationRequest(config.serverFolder());
+        Optional<SelectedDatastore> source = SelectedDatastore.toMove(config);
+        changeOver.begin(clock.instant());
+        try {
+            source.ifPresent(this::move);
+        } catch (RuntimeException e) {
+            changeOver.failed(clock.instant());
+            throw e;
+        }
+        setFileAside();
+        changeOver.done();
+    }
+
+    private void move(SelectedDatastore source) {
+        // Check now, because the migration cannot be undone.
+        PortProbe.requireFree(config.peer());
+        LOG.atInfo().addKeyValue("from", source.name()).log("migrating the cluster to embedded etcd");
+        try (Store store = source.opening().open(clock)) {
+            new SharedBootstrapData(store, config.serverFolder(), config.agentFolder())
+                    .take(config.token(), clock.instant());
+            var mark = new MigrationGuard(store, config);
+            Optional<Fence> soleUse =
+                    source.isShared() ? Optional.of(mark.awaitSoleUse(ELECTION_TIMEOUT)) : Optional.empty();
+            Path restoring = folders.begin();
+            StoreCopy.Copied copied =
+                    StoreCopy.into(restoring.resolve("member/state"), store, store instanceof SqlStore);
+            if (copied.keys() == 0) {
+                folders.discard();
+                new DatastoreMarkerFile(config.serverFolder()).rejectEmpty(source);
+                LOG.atInfo().addKeyValue("from", source.name()).log("no data to migrate, creating a new cluster");
+                return;
+            }
+            ClusterReset.makeMember(config, restoring);
+            Path file = source.file();
+            if (file != null) {
+                replace(file, restoring);
+            }
+            soleUse.ifPresent(mark::write);
+            folders.complete();
+            folders.finish(clock.instant());
+            new DatastoreMarkerFile(config.serverFolder()).delete();
+            LOG.atInfo()
+                    .addKeyValue("from", source.name())
+                    .addKeyValue("keys", copied.keys())
+                    .addKeyValue("revision", copied.revision())
+                    .log("migrated the cluster to embedded etcd");
+        } catch (StoreException e) {
+            throw new OperatorError(
+                    ("cannot read from %s, so the cluster was not migrated; restart the server when the datastore is "
+                                    + "available: %s")
+                            .formatted(source.name(), e.getMessage()),
+                    e);
+        }
+    }
+
+    /** Marks the SQLite file to be renamed once the new etcd is in place. */
+    static void replace(Path file, Path restoring) {
+        AtomicFile.write(restoring.resolve(MARK), file.toString(), "rw-------");
+    }
+
+    /** True if a migration or restore was interrupted before it renamed the SQLite file. */
+    static boolean isFileDue(Path serverFolder) {
+        return Files.exists(StoreOrigin.storeFolder(serverFolder).resolve(MARK));
+    }
+
+    /** Also renames the journal files, which hold the latest changes or the undo data of an interrupted transaction. */
+    private void setFileAside() {
+        Path mark = StoreOrigin.storeFolder(config.serverFolder()).resolve(MARK);
+        if (!Files.exists(mark)) {
+            return;
+        }
+        try {
+            Path file = Path.of(Files.readString(mark));
+            Path folder = Objects.requireNonNull(file.getParent());
+            for (String part : List.of("-journal", "-wal", "-shm", "")) {
+                Path each = file.resolveSibling(file.getFileName() + part);
+                if (Files.exists(each)) {
+                    Path aside = file.resolveSibling(file.getFileName() + ".migrated" + part);
+                    Files.move(each, aside, StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+            Directories.sync(folder);
+            Files.delete(mark);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot rename the migrated SQLite file", e);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.kvorum.datastore;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.sql.SeenChange;
+import io.kvorum.sql.SqlStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the last change that this server saw in a local file, so that the next start detects a database restored from an older backup.
+ * Writes on its own thread. Call {@link #start} and {@link #close} once each.
+ */
+public final class LastSeenChangeFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LastSeenChangeFile.class);
+    /** A restored backup is normally older than this, and infrequent writes spare the disk. */
+    private static final Duration EVERY = Duration.ofMinutes(1);
+
+    private final Path file;
+    private final SqlStore store;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private @Nullable SeenChange written;
+
+    public LastSeenChangeFile(Path file, SqlStore store) {
+        this.file = file;
+        this.store = store;
+    }
+
+    /** @throws io.kvorum.store.StoreException while the database is unavailable; the call can be retried */
+    public void confirm() {
+        try {
+            // A corrupt file must not block startup, and Latin-1 decodes any bytes.
+            Optional<SeenChange> seen = Files.exists(file)
+                    ? SeenChange.parse(
+                            Files.readString(file, StandardCharsets.ISO_8859_1).strip())
+                    : Optional.empty();
+            seen.ifPresent(store::goOnBehind);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+
+    public LastSeenChangeFile start() {
+        Thread.ofVirtual().name("seen-change").start(this::run);
+        return this;
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+                write();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void write() {
+        SeenChange seen = store.lastSeen().orElse(written);
+        if (seen == null || seen.equals(written)) {
+            return;
+        }
+        try {
+            AtomicFile.write(file, seen + "\n", "rw-------");
+            written = seen;
+        } catch (UncheckedIOException e) {
+            LOG.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to record the last seen change; restart the agents after restoring the database");
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        write();
+    }
+}

@@ -1,0 +1,59 @@
+package io.kvorum.manifests;
+
+import io.kvorum.apimachinery.codec.YamlDocuments;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The objects of all files in the manifests directory. Stateless. */
+record DirectoryObjects(ManifestDirectory folder, ManifestApi cluster, InstantSource clock) {
+    /**
+     * Reads all files.
+     *
+     * @return see {@link ApiPaths.Resource#identity}; empty while a file is being written
+     * @throws IOException when a file cannot be read, since it may hold anything
+     */
+    Optional<Set<String>> identities() throws IOException {
+        var paths = new ApiPaths(cluster);
+        Set<String> identities = new HashSet<>();
+        for (Path path : folder.files()) {
+            Optional<ManifestFile> file = folder.read(path, clock.instant());
+            if (file.isEmpty()) {
+                return Optional.empty();
+            }
+            for (ObjectNode object : objects(file.get())) {
+                paths.find(
+                                object.path("apiVersion").asString(""),
+                                object.path("kind").asString(""))
+                        .ifPresent(resource -> identities.add(resource.identity(object)));
+            }
+        }
+        return Optional.of(identities);
+    }
+
+    /** False for other YAML, such as chart values or Kustomize files. */
+    private static boolean isManifest(JsonNode document) {
+        return (document.has("apiVersion") || document.has("kind"))
+                && !document.path("kind").asString("").equals("Kustomization");
+    }
+
+    private static List<ObjectNode> objects(ManifestFile file) throws IOException {
+        try {
+            List<JsonNode> documents = YamlDocuments.read(file.text());
+            return documents.stream().anyMatch(DirectoryObjects::isManifest)
+                    ? ManifestObjects.of(documents)
+                    : List.of();
+        } catch (RuntimeException e) {
+            throw new IOException(
+                    "removed objects are not pruned yet: they may have moved to %s, which cannot be read: %s"
+                            .formatted(file.path(), e.getMessage()),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.kvorum.membership;
+
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.Members;
+import io.kvorum.raft.MemberId;
+import io.kvorum.store.StoreException;
+import io.kvorum.supervisor.StoreMembers;
+import io.kvorum.supervisor.StoreMembers.JoinRefused;
+import io.kvorum.supervisor.StoreMembers.StoreMember;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists the etcd members for the supervisor, and adds joining servers one at a time. Thread-safe. */
+public final class EtcdMemberManager implements StoreMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdMemberManager.class);
+    private static final Duration ENTRY_LIMIT = Duration.ofSeconds(60);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
+    /** A member is considered down after this many failed calls. */
+    private static final int CALLS = 3;
+
+    private final Members members;
+    private final long clusterId;
+    /** Queues concurrent joins. A server that waits too long is told to retry. */
+    private final Semaphore turn = new Semaphore(1, true);
+
+    public EtcdMemberManager(Members members, long clusterId) {
+        this.members = members;
+        this.clusterId = clusterId;
+    }
+
+    @Override
+    public String clusterId() {
+        return "%016x".formatted(clusterId);
+    }
+
+    @Override
+    public List<StoreMember> all() {
+        return members.all().stream()
+                .map(member -> new StoreMember(
+                        member.id().toString(),
+                        member.name(),
+                        member.peerUrls(),
+                        member.clientUrls(),
+                        member.isLearner()))
+                .toList();
+    }
+
+    @Override
+    public List<StoreMember> join(String nodeName, StoreMember newcomer) {
+        try {
+            if (!turn.tryAcquire(ENTRY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new JoinRefused("other servers are joining; try again", false);
+            }
+            try {
+                takeIn(nodeName, newcomer);
+                return all();
+            } finally {
+                turn.release();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new JoinRefused("this server is shutting down; try another server", false);
+        } catch (StoreException e) {
+            throw new JoinRefused("cannot change the membership now: " + e.getMessage(), false);
+        }
+    }
+
+    private void takeIn(String nodeName, StoreMember newcomer) {
+        var id = new MemberId(Long.parseUnsignedLong(newcomer.id(), 16));
+        if (find(id).isEmpty()) {
+            clearPlace(nodeName, newcomer);
+            members.add(id, newcomer.peerUrls(), false);
+            LOG.atInfo()
+                    .addKeyValue("node", nodeName)
+                    .addKeyValue("member", id)
+                    .addKeyValue("peer-urls", newcomer.peerUrls())
+                    .log("a server is joining");
+        }
+        if (find(id).map(ClusterMember::isLearner).orElse(false)) {
+            members.awaitCaughtUp(id, ENTRY_LIMIT);
+            members.promote(id);
+        }
+        if (!members.awaitVote(id, ENTRY_LIMIT)) {
+            throw new JoinRefused(
+                    "member %s at %s has not caught up within %d s; is its port 2380 open to the other servers?"
+                            .formatted(id, newcomer.peerUrls(), ENTRY_LIMIT.toSeconds()),
+                    false);
+        }
+    }
+
+    private Optional<ClusterMember> find(MemberId id) {
+        return members.all().stream().filter(member -> member.id().equals(id)).findFirst();
+    }
+
+    /** First removes the member that the new one replaces: that of the same node, whose data or host was lost. */
+    private void clearPlace(String nodeName, StoreMember newcomer) {
+        for (ClusterMember member : members.all()) {
+            boolean isSameAddress = member.peerUrls().stream().anyMatch(newcomer.peerUrls()::contains);
+            boolean isSameNode = nodeOf(member.name()).equals(nodeName);
+            if (isSameNode && !isSameAddress && answers(member)) {
+                throw new JoinRefused(
+                        "a server named %s is already running as member %s at %s: start this one with another --node-name, "
+                                        .formatted(nodeName, member.id(), member.peerUrls())
+                                + "or stop that one if this host replaces it",
+                        true);
+            }
+            if (isSameNode || isSameAddress) {
+                members.remove(member.id());
+                LOG.atWarn()
+                        .addKeyValue("node", nodeName)
+                        .addKeyValue("removed", member.id())
+                        .addKeyValue("replaced-by", newcomer.id())
+                        .log("replacing a member with a server of the same name or address");
+            }
+        }
+    }
+
+    /** A member's name is its node's name followed by 8 hex digits. */
+    public static String nodeOf(String memberName) {
+        int dash = memberName.lastIndexOf('-');
+        return dash < 0 ? memberName : memberName.substring(0, dash);
+    }
+
+    /** Returns true if the member accepts a connection, which does not mean that it is healthy. */
+    static boolean answers(ClusterMember member) {
+        for (int call = 0; call < CALLS; call++) {
+            for (String url : member.peerUrls()) {
+                URI peer = URI.create(url);
+                try (var socket = new Socket()) {
+                    socket.connect(new InetSocketAddress(peer.getHost(), peer.getPort()), (int) CALL_LIMIT.toMillis());
+                    return true;
+                } catch (IOException e) {
+                    LOG.atDebug().addKeyValue("peer", url).log("a member is not responding");
+                }
+            }
+        }
+        return false;
+    }
+}

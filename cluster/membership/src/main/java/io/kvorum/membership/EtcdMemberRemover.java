@@ -1,0 +1,46 @@
+package io.kvorum.membership;
+
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.raft.MemberId;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes members of the embedded etcd while this server is the leader. Not thread-safe. */
+record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdMemberRemover.class);
+
+    @Override
+    public boolean isDone(String name, String node) {
+        Optional<ClusterMember> member = store.members().all().stream()
+                .filter(one -> !name.isEmpty() && one.name().equals(name))
+                .findFirst();
+        if (member.isEmpty()) {
+            return true;
+        }
+        MemberId id = member.get().id();
+        if (id.equals(store.upkeep().self())) {
+            return !isHandedOn(id);
+        }
+        store.members().remove(id);
+        LOG.atWarn()
+                .addKeyValue("node", node)
+                .addKeyValue("member", id)
+                .log("removed the etcd member of a deleted node");
+        return true;
+    }
+
+    /** The leader does not remove itself; the next leader does, unless there is no other member. */
+    private boolean isHandedOn(MemberId self) {
+        Optional<ClusterMember> next = store.members().all().stream()
+                .filter(one -> !one.id().equals(self) && !one.isLearner())
+                .findFirst();
+        if (next.isEmpty()) {
+            LOG.atWarn().addKeyValue("member", self).log("not removing the only etcd member");
+            return false;
+        }
+        store.upkeep().moveLeader(next.get().id());
+        return true;
+    }
+}

@@ -1,0 +1,267 @@
+package io.kvorum.membership.node;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.membership.SupervisorClient;
+import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.pki.CertificateAuthority;
+import io.kvorum.pki.CertificateRequest;
+import io.kvorum.pki.ClusterCaTrustManager;
+import io.kvorum.pki.Identity;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.ReloadableKeyManager;
+import io.kvorum.pki.ServerToken;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import javax.net.ssl.KeyManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Obtains a node's certificates and the cluster settings. Uses valid files on disk without contacting a server, and requests the rest,
+ * retrying indefinitely. Not thread-safe.
+ */
+public final class NodeBootstrap {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeBootstrap.class);
+    private static final String PAGES = "/v1-k3s/";
+    private static final Duration SIGNING_LIMIT = Duration.ofSeconds(20);
+
+    private final JoiningNode node;
+    private final ServerToken token;
+    private final List<X509Certificate> serverAuthorities;
+    private final List<URI> servers;
+    private final InstantSource clock;
+    private final CountDownLatch closing;
+
+    /**
+     * @param authorities the cluster's server CAs
+     * @param balancer the node's local load balancer
+     * @param closing stops the wait for servers
+     */
+    public NodeBootstrap(
+            JoiningNode node,
+            ServerToken token,
+            List<X509Certificate> authorities,
+            URI balancer,
+            InstantSource clock,
+            CountDownLatch closing) {
+        this.node = node;
+        this.token = token.as("node"); // the servers accept it with the server token or the agent token
+        this.serverAuthorities = List.copyOf(authorities);
+        // the configured address first, so that the servers add a load balancer's address to their SANs
+        this.servers = List.of(node.server(), balancer);
+        this.clock = clock;
+        this.closing = closing;
+    }
+
+    /** One of this node's certificates. */
+    private record Leaf(String file, String page, String commonName, List<String> names) {}
+
+    private Leaf kubelet() {
+        return new Leaf("client-kubelet", "client-kubelet.crt", "system:node:" + node.name(), List.of());
+    }
+
+    private static Leaf kubeProxy() {
+        return new Leaf("client-kube-proxy", "client-kube-proxy.crt", "system:kube-proxy", List.of());
+    }
+
+    private static Leaf controller() {
+        return new Leaf("client-k3s-controller", "client-k3s-controller.crt", "system:k3s-controller", List.of());
+    }
+
+    private Leaf serving() {
+        return new Leaf("serving-kubelet", "serving-kubelet.crt", node.name(), node.addresses());
+    }
+
+    /** @throws JoinRejected if a server rejects the node permanently */
+    public NodeCredentials credentials() throws InterruptedException {
+        try (SupervisorClient client = client(null)) {
+            List<X509Certificate> clientAuthorities = clientAuthorities(client);
+            X509Certificate clients = clientAuthorities.getFirst();
+            X509Certificate servings = serverAuthorities.getFirst();
+            var kubelet = new ReloadableKeyManager(identity(client, kubelet(), clients, null));
+            return new NodeCredentials(
+                    kubelet,
+                    new ReloadableKeyManager(identity(client, kubeProxy(), clients, kubelet)),
+                    new ReloadableKeyManager(identity(client, controller(), clients, kubelet)),
+                    new ReloadableKeyManager(identity(client, serving(), servings, kubelet)),
+                    serverAuthorities,
+                    clientAuthorities);
+        }
+    }
+
+    private SupervisorClient client(@Nullable KeyManager identity) {
+        return new SupervisorClient(servers, Map.of(), new ClusterCaTrustManager(serverAuthorities), identity);
+    }
+
+    private List<X509Certificate> clientAuthorities(SupervisorClient client) throws InterruptedException {
+        Path file = node.clientCa();
+        List<X509Certificate> present = CertificateFile.read(file);
+        boolean isOfThisCluster = !present.isEmpty()
+                && new NodeCertificateFiles(node.folder(), kubelet().file())
+                        .present(present.getFirst(), kubelet().commonName(), List.of(), clock.instant())
+                        .isPresent();
+        if (isOfThisCluster) {
+            return present;
+        }
+        String pem =
+                new JoinRetry(closing).until("the client CA", () -> client.text(PAGES + "client-ca.crt", withToken()));
+        AtomicFile.write(file, pem, "rw-r--r--");
+        return Pem.certificates(file);
+    }
+
+    /** @param kubelet the node's existing client certificate; null if it has none */
+    private Identity identity(
+            SupervisorClient client, Leaf leaf, X509Certificate authority, @Nullable KeyManager kubelet)
+            throws InterruptedException {
+        var files = new NodeCertificateFiles(node.folder(), leaf.file());
+        Optional<Identity> present = files.present(authority, leaf.commonName(), leaf.names(), clock.instant());
+        if (present.isPresent()) {
+            return present.get();
+        }
+        Identity fresh =
+                new JoinRetry(closing).until("the certificate " + leaf.file(), () -> missing(client, leaf, kubelet));
+        files.write(fresh);
+        LOG.atInfo()
+                .addKeyValue("certificate", leaf.file())
+                .addKeyValue("until", fresh.certificate().getNotAfter().toInstant())
+                .log("received a signed certificate");
+        return fresh;
+    }
+
+    /** A node whose address changed needs a certificate long after it joined, when its token may have expired or been rotated. */
+    private Identity missing(SupervisorClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
+        try {
+            return signed(client, leaf, withToken());
+        } catch (SupervisorRejected refusal) {
+            if (kubelet == null || !isOfCaller(refusal)) {
+                throw refusal;
+            }
+            try (SupervisorClient known = client(kubelet)) {
+                return signed(known, leaf, new TreeMap<>());
+            }
+        }
+    }
+
+    /** Returns true if other credentials may succeed. */
+    private static boolean isOfCaller(SupervisorRejected refusal) {
+        return refusal.status() == 401 || refusal.status() == 403;
+    }
+
+    /** The private key stays on the node; the server sees only the certificate request. */
+    private Identity signed(SupervisorClient client, Leaf leaf, SortedMap<String, String> headers) throws IOException {
+        KeyPair keys = CertificateAuthority.newKeys();
+        headers.put("k3s-Node-Name", node.name());
+        headers.put("k3s-Node-Password", NodePassword.ensure(node.passwordFile()));
+        headers.put("k3s-Node-IP", String.join(",", node.addresses()));
+        byte[] pem = client.post(
+                PAGES + leaf.page(), headers, CertificateRequest.of(keys, leaf.commonName()), SIGNING_LIMIT);
+        return new Identity(keys.getPrivate(), Pem.certificatesIn(new String(pem, StandardCharsets.UTF_8)));
+    }
+
+    private SortedMap<String, String> withToken() {
+        SortedMap<String, String> headers = new TreeMap<>();
+        headers.put("Authorization", token.authorization());
+        return headers;
+    }
+
+    /** Fetches the settings, or uses the cached ones if no server responds. */
+    public ClusterSettings settings(NodeCredentials credentials) throws InterruptedException {
+        try (SupervisorClient client = client(credentials.kubelet())) {
+            Optional<ClusterSettings> kept = lastSettings(node);
+            if (kept.isPresent()) {
+                return refreshed(client, kept.get());
+            }
+            String document = new JoinRetry(closing)
+                    .until("the cluster's settings", () -> client.text(PAGES + "config", withToken()));
+            ClusterSettings settings = ClusterSettings.parse(document);
+            AtomicFile.write(node.settings(), document, "rw-------");
+            return settings;
+        }
+    }
+
+    private ClusterSettings refreshed(SupervisorClient client, ClusterSettings kept) {
+        try {
+            String document = client.text(PAGES + "config", Map.of());
+            ClusterSettings settings = ClusterSettings.parse(document);
+            AtomicFile.write(node.settings(), document, "rw-------");
+            return settings;
+        } catch (IOException | SupervisorRejected | IllegalArgumentException notNow) {
+            LOG.atWarn()
+                    .addKeyValue("why", notNow.getMessage())
+                    .log("failed to fetch the cluster settings from any server, starting with the cached settings");
+            return kept;
+        }
+    }
+
+    /** The cached settings; empty on a node that has never joined. */
+    public static Optional<ClusterSettings> lastSettings(JoiningNode node) {
+        try {
+            return Files.exists(node.settings())
+                    ? Optional.of(ClusterSettings.parse(Files.readString(node.settings())))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + node.settings(), e);
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Renews the certificates that expire soon. New handshakes use the new ones.
+     *
+     * @return the number renewed
+     * @throws IOException if no server responds
+     * @throws SupervisorRejected if a server rejects the request
+     */
+    int renew(NodeCredentials credentials) throws IOException {
+        int renewed = 0;
+        try (SupervisorClient client = client(credentials.kubelet())) {
+            renewed += renew(client, kubelet(), credentials.kubelet());
+            renewed += renew(client, kubeProxy(), credentials.kubeProxy());
+            renewed += renew(client, controller(), credentials.controller());
+            renewed += renew(client, serving(), credentials.kubeletServing());
+        }
+        return renewed;
+    }
+
+    private int renew(SupervisorClient client, Leaf leaf, ReloadableKeyManager shown) throws IOException {
+        if (!NodeCertificateFiles.isDue(shown.identity(), clock.instant())) {
+            return 0;
+        }
+        Identity fresh = renewed(client, leaf);
+        new NodeCertificateFiles(node.folder(), leaf.file()).write(fresh);
+        shown.replace(fresh);
+        LOG.atInfo()
+                .addKeyValue("certificate", leaf.file())
+                .addKeyValue("until", fresh.certificate().getNotAfter().toInstant())
+                .log("renewed a certificate");
+        return 1;
+    }
+
+    /** Authenticates with the current certificate, so that a token rotation does not matter. */
+    private Identity renewed(SupervisorClient client, Leaf leaf) throws IOException {
+        try {
+            return signed(client, leaf, new TreeMap<>());
+        } catch (SupervisorRejected refusal) {
+            if (!isOfCaller(refusal)) {
+                throw refusal;
+            }
+            return signed(client, leaf, withToken());
+        }
+    }
+}

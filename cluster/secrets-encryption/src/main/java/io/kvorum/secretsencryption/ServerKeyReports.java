@@ -1,0 +1,224 @@
+package io.kvorum.secretsencryption;
+
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.KeyValue;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Publishes and reads each server's report of the encryption keys on its disk, so that a rotation can wait for all servers. Polls the
+ * encryption state on a virtual thread. Thread-safe.
+ */
+final class ServerKeyReports implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerKeyReports.class);
+    /** Followed by the member's ID. The value is {@code {"node": "h1", "revision": 17, "hash": ...}}. */
+    private static final String PREFIX = "/kvorum/secrets-encryption-servers/";
+
+    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration ASK_EVERY = Duration.ofMillis(50);
+
+    private final Store store;
+    private final SecretsAtRest secrets;
+    private final Self self;
+    private final Supplier<List<ClusterMember>> members;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile String told = "";
+
+    /**
+     * This server.
+     *
+     * @param member its member ID
+     */
+    record Self(String member, String node) {}
+
+    ServerKeyReports(Store store, SecretsAtRest secrets, Self self, Supplier<List<ClusterMember>> members) {
+        this.store = store;
+        this.secrets = secrets;
+        this.self = self;
+        this.members = members;
+    }
+
+    ServerKeyReports start() {
+        Thread.ofVirtual().name("secrets-encryption").start(this::run);
+        return this;
+    }
+
+    String node() {
+        return self.node();
+    }
+
+    private void run() {
+        boolean isSealed = false;
+        try {
+            do {
+                try {
+                    boolean wasSealed = isSealed;
+                    isSealed = look() == SecretsAtRest.Look.SEALED;
+                    if (isSealed && !wasSealed) {
+                        LOG.atError()
+                                .log(
+                                        "this server's token cannot decrypt the new secrets encryption keys; copy server/token from "
+                                                + "another server and restart");
+                    }
+                } catch (StoreException | KeyChangeRejected e) {
+                    LOG.atDebug()
+                            .addKeyValue("reason", e.getMessage())
+                            .log("failed to check for new secrets encryption keys");
+                }
+            } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Adopts the cluster's state and publishes this server's report. */
+    SecretsAtRest.Look look() {
+        SecretsAtRest.Look found = secrets.look(Consistency.SERIALIZABLE);
+        secrets.catchUpOnDisk();
+        EncryptionState onDisk = secrets.stateOnDisk();
+        String report = JsonMapper.shared()
+                .createObjectNode()
+                .put("node", self.node())
+                .put("revision", onDisk.revision().value())
+                .put("hash", onDisk.hash())
+                .toString();
+        if (!report.equals(told)) {
+            store.txn(new Operation.Txn(
+                    List.of(),
+                    List.of(new Operation.Put(Key.of(PREFIX + self.member()), Bytes.utf8(report))),
+                    List.of()));
+            told = report;
+        }
+        return found;
+    }
+
+    /**
+     * Waits until every server has the keys on its disk.
+     *
+     * @throws KeyChangeRejected with the names of the servers that do not
+     */
+    void await(EncryptionState state, Duration patience) {
+        List<String> missing = missing(state, patience);
+        if (!missing.isEmpty()) {
+            throw new KeyChangeRejected(
+                    ("%s has not loaded the current encryption keys after %d s; it may be down or run an older "
+                                    + "version. Start it, or remove it from the cluster (kubectl delete node), then run the command "
+                                    + "again. No data is lost")
+                            .formatted(String.join(", ", missing), patience.toSeconds()));
+        }
+    }
+
+    /** Waits for all servers after a completed change, so that the status then shows matching hashes. */
+    void settle(EncryptionState state, Duration patience) {
+        try {
+            List<String> missing = missing(state, patience);
+            if (!missing.isEmpty()) {
+                LOG.atWarn()
+                        .addKeyValue("servers", missing)
+                        .log("waiting for servers to load the secrets encryption keys");
+            }
+        } catch (StoreException e) {
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to read the encryption key status of the servers");
+        }
+    }
+
+    private List<String> missing(EncryptionState state, Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        look();
+        List<String> missing = behind(state.revision());
+        try {
+            while (!missing.isEmpty() && System.nanoTime() < end) {
+                if (closing.await(ASK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+                    throw new KeyChangeRejected("this server is shutting down");
+                }
+                missing = behind(state.revision());
+            }
+            return missing;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new KeyChangeRejected("this server is shutting down");
+        }
+    }
+
+    /** The servers that have not reported the state of this revision. */
+    List<String> behind(Revision revision) {
+        Map<String, JsonNode> reports = reports();
+        List<String> behind = new ArrayList<>();
+        for (ClusterMember member : members.get()) {
+            JsonNode report = reports.get(member.id().toString());
+            if (report == null || report.path("revision").asLong(-1) < revision.value()) {
+                behind.add(name(member, report));
+            }
+        }
+        return behind;
+    }
+
+    /** K3s's message about servers whose keys differ from this one's; empty if none do. */
+    Optional<String> mismatch() {
+        Map<String, JsonNode> reports = reports();
+        for (ClusterMember member : members.get()) {
+            JsonNode report = reports.get(member.id().toString());
+            if (report == null) {
+                return Optional.of("%s has not reported its hash".formatted(name(member, null)));
+            }
+            if (!report.path("hash").asString("").equals(secrets.state().hash())) {
+                return Optional.of(
+                        "hash does not match between %s and %s".formatted(self.node(), name(member, report)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String name(ClusterMember member, @Nullable JsonNode report) {
+        if (report != null) {
+            return report.path("node").asString("");
+        }
+        if (!member.name().isEmpty()) {
+            return member.name();
+        }
+        return member.peerUrls().stream()
+                .findFirst()
+                .map(url -> URI.create(url).getHost())
+                .orElse(member.id().toString());
+    }
+
+    private Map<String, JsonNode> reports() {
+        var range = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
+        Map<String, JsonNode> reports = new TreeMap<>();
+        for (KeyValue item :
+                store.range(range, Consistency.SERIALIZABLE).answer().items()) {
+            reports.put(
+                    item.key().bytes().utf8().substring(PREFIX.length()),
+                    JsonMapper.shared().readTree(item.value().toByteArray()));
+        }
+        return reports;
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

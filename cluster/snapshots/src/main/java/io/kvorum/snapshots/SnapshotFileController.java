@@ -1,0 +1,281 @@
+package io.kvorum.snapshots;
+
+import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
+import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshot.s3.BucketSnapshot;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Keeps the {@code ETCDSnapshotFile} objects and Events in sync with the snapshots. Thread-safe. A dedicated thread does the work, so an
+ * unavailable API server never delays a save.
+ */
+public final class SnapshotFileController implements SnapshotObserver, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFileController.class);
+    private static final String FILES = "/apis/k3s.cattle.io/v1/etcdsnapshotfiles";
+    /** The resync interval, because users may delete files manually. */
+    private static final Duration LOOK_AGAIN = Duration.ofMinutes(10);
+
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final int MOST_FAILURES = 16;
+
+    private final SnapshotApi cluster;
+    private final SnapshotEvents events;
+    private final String node;
+    /** When it is full, the oldest item is dropped; the objects are derived from the existing snapshots anyway. */
+    private final BlockingQueue<Happening> happenings = new ArrayBlockingQueue<>(64);
+    /** Keyed by storage and prefix. Used only by the worker thread. */
+    private final Map<String, ObjectNode> failures = new LinkedHashMap<>();
+
+    private final List<Happening> untold = new ArrayList<>();
+    private volatile Optional<Thread> thread = Optional.empty();
+
+    /** @param events records the Events */
+    public SnapshotFileController(SnapshotApi cluster, SnapshotEvents events, String node) {
+        this.cluster = cluster;
+        this.events = events;
+        this.node = node;
+    }
+
+    /** An item in the work queue. */
+    sealed interface Happening {
+        record Saved(ObjectNode file) implements Happening {}
+
+        record Failed(ObjectNode file) implements Happening {}
+
+        record Deleted(ObjectNode file) implements Happening {}
+
+        /** A request to resync. */
+        record Look() implements Happening {}
+
+        /** A request to stop. */
+        record End() implements Happening {}
+    }
+
+    /** Starts syncing the objects with the service's snapshots. */
+    public void start(SnapshotService service) {
+        start(new Present(() -> service.list(Optional.empty()), () -> service.listBucket(BucketRequest.AS_SET)));
+    }
+
+    void start(Present present) {
+        thread = Optional.of(Thread.ofVirtual().name("snapshot-records").start(() -> run(present)));
+        tell(new Happening.Look());
+    }
+
+    /** The existing snapshots, on disk and in S3. */
+    record Present(Supplier<List<SavedSnapshot>> here, Supplier<ServerBucket.Result> there) {}
+
+    private void tell(Happening happening) {
+        while (!happenings.offer(happening)) {
+            happenings.poll();
+        }
+    }
+
+    @Override
+    public void saved(SavedSnapshot snapshot, Duration took) {
+        tell(new Happening.Saved(SnapshotObjects.of(snapshot, node)));
+    }
+
+    @Override
+    public void failed(FailedSnapshot failed, Duration took) {
+        tell(new Happening.Failed(SnapshotObjects.of(failed, node, SnapshotObjects.LOCAL)));
+    }
+
+    @Override
+    public void uploaded(BucketSnapshot copy, Duration took) {
+        tell(new Happening.Saved(SnapshotObjects.of(copy)));
+    }
+
+    @Override
+    public void uploadFailed(FailedSnapshot failed, Duration took) {
+        tell(new Happening.Failed(SnapshotObjects.of(failed, node, SnapshotObjects.BUCKET)));
+    }
+
+    @Override
+    public void deleted(SavedSnapshot snapshot) {
+        tell(new Happening.Deleted(SnapshotObjects.of(snapshot, node)));
+    }
+
+    @Override
+    public void deleted(BucketSnapshot copy) {
+        tell(new Happening.Deleted(SnapshotObjects.of(copy)));
+    }
+
+    private void run(Present present) {
+        try {
+            Duration pause = LOOK_AGAIN;
+            while (note(happenings.poll(pause.toMillis(), TimeUnit.MILLISECONDS))) {
+                pause = follow(present) ? LOOK_AGAIN : RETRY;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** @return false after a request to stop */
+    private boolean note(@Nullable Happening first) {
+        List<Happening> all = new ArrayList<>();
+        if (first != null) {
+            all.add(first);
+        }
+        happenings.drainTo(all);
+        for (Happening each : all) {
+            switch (each) {
+                case Happening.Saved saved -> {
+                    failures.remove(kind(saved.file()));
+                    untold.add(saved);
+                }
+                case Happening.Failed failed -> {
+                    failures.remove(kind(failed.file()));
+                    failures.put(kind(failed.file()), failed.file());
+                    untold.add(failed);
+                }
+                case Happening.Deleted deleted -> untold.add(deleted);
+                case Happening.Look _ -> {}
+                case Happening.End _ -> {
+                    return false;
+                }
+            }
+        }
+        while (failures.size() > MOST_FAILURES) {
+            failures.remove(failures.keySet().iterator().next());
+        }
+        return true;
+    }
+
+    /** The storage and the name prefix, without the time. */
+    private static String kind(ObjectNode file) {
+        String storage = file.path("metadata")
+                .path("labels")
+                .path(SnapshotObjects.STORAGE_NODE)
+                .asString("");
+        String name = file.path("spec").path("snapshotName").asString("");
+        return storage + " " + name.replaceFirst("-\\d+(\\.zip)?$", "");
+    }
+
+    private boolean follow(Present present) {
+        try {
+            ServerBucket.Result there = present.there().get();
+            SortedMap<String, ObjectNode> wanted = new TreeMap<>();
+            present.here().get().forEach(each -> put(wanted, SnapshotObjects.of(each, node)));
+            there.snapshots().forEach(each -> put(wanted, SnapshotObjects.of(each)));
+            failures.values().forEach(each -> put(wanted, each));
+            align(wanted, files(node));
+            align(wanted, inBucket(there));
+            create(wanted);
+            tellPeople();
+            return true;
+        } catch (IOException | SnapshotInaccessible | SnapshotOperationFailed e) {
+            LOG.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to update the ETCDSnapshotFile objects, retrying");
+            return false;
+        }
+    }
+
+    private static void put(Map<String, ObjectNode> files, ObjectNode file) {
+        files.put(file.path("metadata").path("name").asString(""), file);
+    }
+
+    /** Objects of an unlisted or different bucket are unchanged, as are the failures of other servers. */
+    private List<ObjectNode> inBucket(ServerBucket.Result there) throws IOException {
+        String place = there.location().map(each -> each.replaceAll("/*$", "/")).orElse("");
+        return files(SnapshotObjects.BUCKET).stream()
+                .filter(file -> {
+                    String location = file.path("spec").path("location").asString("");
+                    return location.isEmpty()
+                            ? file.path("spec").path("nodeName").asString("").equals(node)
+                            : !place.isEmpty() && location.startsWith(place);
+                })
+                .toList();
+    }
+
+    private List<ObjectNode> files(String storage) throws IOException {
+        List<ObjectNode> found = new ArrayList<>();
+        cluster.find(FILES + "?labelSelector=" + SnapshotObjects.STORAGE_NODE + "%3D" + storage)
+                .ifPresent(list -> list.path("items").forEach(item -> found.add((ObjectNode) item)));
+        return found;
+    }
+
+    /** Deletes unwanted objects, updates those that differ, and removes the existing ones from {@code wanted}. */
+    private void align(Map<String, ObjectNode> wanted, List<ObjectNode> present) throws IOException {
+        for (ObjectNode file : present) {
+            String name = file.path("metadata").path("name").asString("");
+            ObjectNode expected = wanted.remove(name);
+            if (expected == null) {
+                cluster.delete(FILES + "/" + name);
+            } else if (!expected.path("spec").equals(file.path("spec"))
+                    || !expected.path("status").equals(file.path("status"))
+                    || lacksTokenHash(file, expected)) {
+                ObjectNode next = expected.deepCopy();
+                next.set("metadata", file.path("metadata").deepCopy());
+                if (lacksTokenHash(file, expected)) {
+                    next.withObject("/metadata/annotations").put(SnapshotObjects.TOKEN_HASH, tokenHash(expected));
+                }
+                cluster.replace(FILES + "/" + name, next);
+            }
+        }
+    }
+
+    private static boolean lacksTokenHash(ObjectNode file, ObjectNode expected) {
+        return tokenHash(file).isEmpty() && !tokenHash(expected).isEmpty();
+    }
+
+    private static String tokenHash(ObjectNode file) {
+        return file.path("metadata")
+                .path("annotations")
+                .path(SnapshotObjects.TOKEN_HASH)
+                .asString("");
+    }
+
+    private void create(Map<String, ObjectNode> wanted) throws IOException {
+        for (ObjectNode file : wanted.values()) {
+            cluster.create(FILES, file);
+        }
+    }
+
+    private void tellPeople() throws IOException {
+        while (!untold.isEmpty()) {
+            Happening next = untold.getFirst();
+            switch (next) {
+                case Happening.Saved saved -> events.saved(withUid(saved.file()));
+                case Happening.Failed failed -> events.failed(withUid(failed.file()));
+                case Happening.Deleted deleted -> events.deleted(deleted.file());
+                case Happening.Look _, Happening.End _ -> {}
+            }
+            untold.removeFirst();
+        }
+    }
+
+    private ObjectNode withUid(ObjectNode file) throws IOException {
+        return cluster.find(FILES + "/" + file.path("metadata").path("name").asString(""))
+                .orElse(file);
+    }
+
+    @Override
+    public void close() {
+        tell(new Happening.End());
+        thread.ifPresent(each -> {
+            try {
+                each.join(Duration.ofSeconds(5));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+}

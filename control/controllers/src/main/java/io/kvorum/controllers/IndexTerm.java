@@ -1,0 +1,45 @@
+package io.kvorum.controllers;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/** A label in a namespace, or with an empty key the whole namespace. Objects and selectors are indexed under terms. */
+record IndexTerm(String namespace, String key, String value) {
+
+    static IndexTerm whole(String namespace) {
+        return new IndexTerm(namespace, "", "");
+    }
+
+    static List<IndexTerm> of(HasMetadata object) {
+        String namespace = object.getMetadata().getNamespace();
+        List<IndexTerm> terms = new ArrayList<>();
+        terms.add(whole(namespace));
+        OptionalFields.or(object.getMetadata().getLabels())
+                .forEach((key, value) -> terms.add(new IndexTerm(namespace, key, value)));
+        return terms;
+    }
+
+    /** Terms of which every selected object has one, taken from the requirement whose terms have the fewest entries. */
+    static List<IndexTerm> rarest(String namespace, LabelSelector selector, ToIntFunction<IndexTerm> entries) {
+        List<List<IndexTerm>> choices = new ArrayList<>();
+        OptionalFields.or(selector.getMatchLabels())
+                .forEach((key, value) -> choices.add(List.of(new IndexTerm(namespace, key, value))));
+        for (LabelSelectorRequirement requirement : selector.getMatchExpressions()) {
+            if ("In".equals(requirement.getOperator())) {
+                choices.add(requirement.getValues().stream()
+                        .distinct()
+                        .map(value -> new IndexTerm(namespace, requirement.getKey(), value))
+                        .toList());
+            }
+        }
+        return choices.stream()
+                .min(Comparator.comparingInt(
+                        terms -> terms.stream().mapToInt(entries).sum()))
+                .orElse(List.of(whole(namespace)));
+    }
+}

@@ -1,0 +1,49 @@
+package io.kvorum.controllers;
+
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.Reconciler;
+import io.kvorum.client.Result;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Spaces out the reconciliations of a key in proportion to the number of objects that each one visits. The events of an owner with
+ * thousands of pods are then handled together, and take no larger share of a CPU than those of a small one. Thread-safe.
+ */
+public final class ReconcileThrottle {
+    private static final Duration PER_OBJECT = Duration.ofNanos(50_000);
+    private static final int MOST_OBJECTS = 40_000;
+
+    private final LongSupplier nanoTime;
+
+    /** An entry is removed by the key's next reconciliation, at the latest by the one for the object's deletion. */
+    private final Map<ObjectKey, Long> pauseEndNanos = new ConcurrentHashMap<>();
+
+    ReconcileThrottle(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** The pause after a visit to this many objects. */
+    public static Duration pause(int objects) {
+        return PER_OBJECT.multipliedBy(Math.min(objects, MOST_OBJECTS));
+    }
+
+    void visited(ObjectKey key, int objects) {
+        pauseEndNanos.put(key, nanoTime.getAsLong() + pause(objects).toNanos());
+    }
+
+    /** Runs the reconciler, or during a pause requeues the key for its end. */
+    Result reconcile(ObjectKey key, Reconciler reconciler) {
+        Long end = pauseEndNanos.get(key);
+        if (end != null) {
+            long leftNanos = end - nanoTime.getAsLong();
+            if (leftNanos > 0) {
+                return Result.again(Duration.ofNanos(leftNanos));
+            }
+            pauseEndNanos.remove(key);
+        }
+        return reconciler.reconcile(key);
+    }
+}

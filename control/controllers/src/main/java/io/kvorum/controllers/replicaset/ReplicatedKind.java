@@ -1,0 +1,32 @@
+package io.kvorum.controllers.replicaset;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import org.jspecify.annotations.Nullable;
+
+/** The common view of ReplicaSets and ReplicationControllers: replicas, selector, template and status. */
+interface ReplicatedKind<T extends HasMetadata> {
+    Class<T> kind();
+
+    /** As owner references spell it. */
+    String kindName();
+
+    int replicas(T object);
+
+    /** Null if it selects nothing. */
+    @Nullable
+    LabelSelector selector(T object);
+
+    PodTemplateSpec template(T object);
+
+    int minReadySeconds(T object);
+
+    /** Returns true if the status has {@code terminatingReplicas}. */
+    boolean countsTerminating();
+
+    ReplicaStatus status(T object);
+
+    /** A copy with this status, and the condition ReplicaFailure as given. */
+    T withStatus(T object, ReplicaStatus status, String now);
+}

@@ -1,0 +1,69 @@
+package io.kvorum.kubelet.containerd;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+
+/**
+ * Cleans up the per-pod CNI state under {@code /var/lib/cni}. The CNI library and plugins do not sync these files, so a power failure
+ * leaves some of them empty. Used only by the thread that starts containerd, before it does.
+ */
+final class CniStateCleanup {
+    private static final Logger LOG = LoggerFactory.getLogger(CniStateCleanup.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    /** One file per address; the directory also has a lock file and the last allocated address. */
+    private static final String ADDRESS = "[0-9.]+|[0-9a-f:]*:[0-9a-f:]*";
+
+    private final Path folder;
+
+    CniStateCleanup(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Removes cached results that are not valid JSON, which keep containerd from removing their sandbox. It does not need them. */
+    void removeUnreadableResults() {
+        remove("results", file -> !isJson(file));
+    }
+
+    /** Frees the addresses of this node's pods. Call only when no pod is running, as after a reboot. */
+    void freeAddresses() {
+        remove("networks/cbr0", file -> file.getFileName().toString().matches(ADDRESS));
+    }
+
+    private void remove(String part, Predicate<Path> which) {
+        Path place = folder.resolve(part);
+        if (!Files.isDirectory(place)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(place)) {
+            List<Path> unwanted =
+                    files.filter(Files::isRegularFile).filter(which).toList();
+            for (Path each : unwanted) {
+                Files.deleteIfExists(each);
+            }
+            if (!unwanted.isEmpty()) {
+                LOG.atInfo()
+                        .addKeyValue("folder", place)
+                        .addKeyValue("files", unwanted.size())
+                        .log("removed the CNI state of deleted pods");
+            }
+        } catch (IOException failure) {
+            LOG.atWarn().addKeyValue("folder", place).setCause(failure).log("failed to clean up the CNI state");
+        }
+    }
+
+    private static boolean isJson(Path file) {
+        try {
+            return JSON.readTree(Files.readAllBytes(file)).isObject();
+        } catch (IOException | JacksonException unreadable) {
+            return false;
+        }
+    }
+}

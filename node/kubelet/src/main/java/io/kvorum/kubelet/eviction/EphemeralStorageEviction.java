@@ -1,0 +1,106 @@
+package io.kvorum.kubelet.eviction;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.network.Command;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Periodically evicts the pods that exceed their ephemeral storage limits. Its thread sleeps twenty times as long as a measurement took.
+ */
+public final class EphemeralStorageEviction implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EphemeralStorageEviction.class);
+    private static final Duration SHORTEST_REST = Duration.ofSeconds(20);
+    private static final int REST_PER_WORK = 20;
+    private static final Duration LONGEST_MEASUREMENT = Duration.ofMinutes(1);
+    private static final Duration AT_ONCE = Duration.ZERO;
+    /** Upstream's priority of {@code system-cluster-critical}. */
+    private static final int CRITICAL_PRIORITY = 2_000_000_000;
+
+    private final EphemeralStorageLimits storage;
+    private final Supplier<List<Pod>> pods;
+    private final Supplier<Map<String, Map<String, Long>>> layerBytes;
+    private final PodEvictor evictor;
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    /**
+     * @param pods this node's pods
+     * @param layerBytes the size of each container's writable layer, by pod UID and container name
+     */
+    public EphemeralStorageEviction(
+            NodePaths paths,
+            Supplier<List<Pod>> pods,
+            Supplier<Map<String, Map<String, Long>>> layerBytes,
+            PodEvictor evictor) {
+        this.storage = new EphemeralStorageLimits(paths, EphemeralStorageEviction::usedBytes);
+        this.pods = pods;
+        this.layerBytes = layerBytes;
+        this.evictor = evictor;
+    }
+
+    public void start() {
+        Thread.ofVirtual().name("local-storage").start(this::run);
+    }
+
+    private void run() {
+        try {
+            Duration rest = SHORTEST_REST;
+            while (!closing.await(rest.toMillis(), TimeUnit.MILLISECONDS)) {
+                long begun = System.nanoTime();
+                look();
+                Duration enough = Duration.ofNanos(System.nanoTime() - begun).multipliedBy(REST_PER_WORK);
+                rest = enough.compareTo(SHORTEST_REST) > 0 ? enough : SHORTEST_REST;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look() {
+        List<Pod> limited = pods.get().stream()
+                .filter(pod -> pod.getStatus() != null
+                        && "Running".equals(pod.getStatus().getPhase()))
+                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                .filter(pod ->
+                        pod.getSpec().getPriority() == null || pod.getSpec().getPriority() < CRITICAL_PRIORITY)
+                .filter(EphemeralStorageLimits::isLimited)
+                .toList();
+        if (limited.isEmpty()) {
+            return;
+        }
+        try {
+            Map<String, Map<String, Long>> layers = layerBytes.get();
+            for (Pod pod : limited) {
+                storage.excess(pod, layers.getOrDefault(pod.getMetadata().getUid(), Map.of()))
+                        .ifPresent(why -> evictor.evict(pod, AT_ONCE, why));
+            }
+        } catch (RuntimeException failure) {
+            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to measure the local storage of pods");
+        }
+    }
+
+    /** Uses du, which counts allocated blocks and follows no symbolic links. */
+    private static long usedBytes(Path folder) {
+        if (!Files.exists(folder)) {
+            return 0;
+        }
+        Command du = Command.of(LONGEST_MEASUREMENT, "nice", "-n", "19", "du", "-skx", folder.toString());
+        // A non-zero status means that files were deleted meanwhile; the total is still printed.
+        String sum = du.run().output().strip().replaceFirst("(?s)\\s.*", "");
+        return sum.isEmpty() ? 0 : Long.parseLong(sum) * 1024;
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

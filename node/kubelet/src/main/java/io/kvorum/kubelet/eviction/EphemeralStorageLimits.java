@@ -1,0 +1,119 @@
+package io.kvorum.kubelet.eviction;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.desired.ResourceAmounts;
+import io.kvorum.kubelet.volume.PodVolumes;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * Checks a pod's ephemeral storage usage against its limits. Measures only what the limits require, because that is slow on slow disks.
+ * Thread-safe.
+ */
+final class EphemeralStorageLimits {
+    private static final String RESOURCE = "ephemeral-storage";
+    private static final List<String> UNITS = List.of("", "Ki", "Mi", "Gi", "Ti", "Pi");
+
+    private final NodePaths paths;
+    private final ToLongFunction<Path> usedBytes;
+
+    /** @param usedBytes measures a directory recursively; 0 if it does not exist */
+    EphemeralStorageLimits(NodePaths paths, ToLongFunction<Path> usedBytes) {
+        this.paths = paths;
+        this.usedBytes = usedBytes;
+    }
+
+    static boolean isLimited(Pod pod) {
+        return limitOf(pod) > 0 || pod.getSpec().getVolumes().stream().anyMatch(volume -> sizeLimit(volume) > 0);
+    }
+
+    /**
+     * Upstream's eviction message if the pod exceeds a limit; otherwise empty.
+     *
+     * @param layerBytes the size of each container's writable layer
+     */
+    Optional<String> excess(Pod pod, Map<String, Long> layerBytes) {
+        long podLimit = limitOf(pod);
+        long total = 0;
+        for (Volume volume : pod.getSpec().getVolumes()) {
+            long limit = sizeLimit(volume);
+            if (isOnDisk(volume) && (limit > 0 || podLimit > 0)) {
+                long used = usedBytes.applyAsLong(PodVolumes.place(paths, pod, volume));
+                if (limit > 0 && used > limit) {
+                    return Optional.of("Usage of EmptyDir volume \"%s\" exceeds the limit \"%s\". "
+                            .formatted(volume.getName(), volume.getEmptyDir().getSizeLimit()));
+                }
+                total += used;
+            }
+        }
+        return podLimit > 0 ? excessOfContainers(pod, layerBytes, podLimit, total) : Optional.empty();
+    }
+
+    private Optional<String> excessOfContainers(Pod pod, Map<String, Long> layerBytes, long podLimit, long volumes) {
+        Path logs = paths.podLogs().resolve(PodRef.of(pod).fullName());
+        long total = volumes;
+        Optional<String> excess = Optional.empty();
+        for (Container container : pod.getSpec().getContainers()) {
+            long used = layerBytes.getOrDefault(container.getName(), 0L)
+                    + usedBytes.applyAsLong(logs.resolve(container.getName()));
+            long limit = limitOf(container);
+            if (limit > 0 && used > limit && excess.isEmpty()) {
+                excess = Optional.of("Container %s exceeded its local ephemeral storage limit \"%s\". "
+                        .formatted(container.getName(), text(limit)));
+            }
+            total += used;
+        }
+        return total > podLimit
+                ? Optional.of("Pod ephemeral local storage usage exceeds the total limit of containers %s. "
+                        .formatted(text(podLimit)))
+                : excess;
+    }
+
+    private static boolean isOnDisk(Volume volume) {
+        return volume.getEmptyDir() != null
+                && !"Memory".equals(volume.getEmptyDir().getMedium());
+    }
+
+    private static long sizeLimit(Volume volume) {
+        return Optional.ofNullable(volume.getEmptyDir())
+                .filter(_ -> isOnDisk(volume))
+                .map(EmptyDirVolumeSource::getSizeLimit)
+                .map(ResourceAmounts::whole)
+                .orElse(0L);
+    }
+
+    /** The sum of the containers' limits; zero for none. */
+    private static long limitOf(Pod pod) {
+        return pod.getSpec().getContainers().stream()
+                .mapToLong(EphemeralStorageLimits::limitOf)
+                .sum();
+    }
+
+    private static long limitOf(Container container) {
+        return Optional.ofNullable(container.getResources())
+                .flatMap(resources -> Optional.ofNullable(resources.getLimits()))
+                .map(limits -> limits.get(RESOURCE))
+                .map(ResourceAmounts::whole)
+                .orElse(0L);
+    }
+
+    /** In the largest unit that leaves no fraction. */
+    static String text(long bytes) {
+        int unit = 0;
+        long amount = bytes;
+        while (amount > 0 && amount % 1024 == 0 && unit < UNITS.size() - 1) {
+            amount /= 1024;
+            unit++;
+        }
+        return new Quantity(Long.toString(amount), UNITS.get(unit)).toString();
+    }
+}

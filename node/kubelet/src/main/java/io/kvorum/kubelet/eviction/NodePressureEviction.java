@@ -1,0 +1,171 @@
+package io.kvorum.kubelet.eviction;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.kubelet.config.EvictionSettings;
+import io.kvorum.kubelet.config.EvictionSignal;
+import io.kvorum.kubelet.eviction.Pressure.Shortage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Node-pressure eviction: removes unused images first, then evicts pods one at a time, each after the previous one has terminated. Not
+ * thread-safe.
+ */
+public final class NodePressureEviction {
+    private static final Logger LOG = LoggerFactory.getLogger(NodePressureEviction.class);
+    /** The maximum wait for an evicted pod before the next eviction. */
+    private static final Duration LONGEST_END = Duration.ofSeconds(30);
+    /** Evicting a pod that uses less disk space than this does not help. */
+    private static final long WORTHWHILE_BYTES = 1 << 20;
+
+    private final EvictionSettings settings;
+    private final Parts parts;
+    private Optional<Leaving> leaving = Optional.empty();
+    private boolean isHelplessTold;
+
+    /** An evicted pod that is terminating. */
+    private record Leaving(String uid, Instant until) {}
+
+    /**
+     * The dependencies of eviction.
+     *
+     * @param images removes all unused images
+     * @param pods this node's pods from the API server, without mirror pods
+     * @param usage measures the pods' usage of a resource
+     * @param news records node events by reason and message
+     */
+    public record Parts(
+            Supplier<Pressure> pressure,
+            Runnable images,
+            Supplier<List<Pod>> pods,
+            Usage usage,
+            PodEvictor evictor,
+            News news) {}
+
+    /** Measures the pods' usage of a resource. */
+    @FunctionalInterface
+    public interface Usage {
+        List<PodUsage> of(EvictionSignal signal, List<Pod> pods);
+    }
+
+    /** Records warning events about the node. */
+    @FunctionalInterface
+    public interface News {
+        void warn(String reason, String message);
+    }
+
+    public NodePressureEviction(EvictionSettings settings, Parts parts) {
+        this.settings = settings;
+        this.parts = parts;
+    }
+
+    /** Runs one eviction step. Call it periodically. */
+    public void step(Instant now) {
+        Optional<Shortage> worst = worst();
+        if (worst.isEmpty()) {
+            isHelplessTold = false;
+            return;
+        }
+        if (isWaiting(now)) {
+            return;
+        }
+        String resource = worst.get().signal().resource();
+        parts.news().warn("EvictionThresholdMet", "Attempting to reclaim " + resource);
+        if (worst.get().signal().condition() == EvictionSignal.Condition.DISK) {
+            parts.images().run();
+            worst = worst();
+        }
+        worst.ifPresent(shortage -> evictOne(shortage, now));
+    }
+
+    /** PID pressure causes no eviction, because the runtime does not report processes by pod. */
+    private Optional<Shortage> worst() {
+        return parts.pressure().get().due().stream()
+                .filter(shortage -> shortage.signal() != EvictionSignal.PIDS)
+                .findFirst();
+    }
+
+    private boolean isWaiting(Instant now) {
+        boolean goesOn = leaving.filter(pod -> now.isBefore(pod.until()))
+                .filter(pod -> parts.pods().get().stream().anyMatch(each -> isEnding(each, pod.uid())))
+                .isPresent();
+        if (!goesOn) {
+            leaving = Optional.empty();
+        }
+        return goesOn;
+    }
+
+    private static boolean isEnding(Pod pod, String uid) {
+        return pod.getMetadata().getUid().equals(uid)
+                && (pod.getStatus() == null
+                        || !"Failed".equals(pod.getStatus().getPhase())
+                        || pod.getStatus().getContainerStatuses().stream()
+                                .anyMatch(status -> status.getState() != null
+                                        && status.getState().getRunning() != null));
+    }
+
+    private void evictOne(Shortage shortage, Instant now) {
+        List<Pod> pods =
+                parts.pods().get().stream().filter(PodUsage::isEvictable).toList();
+        List<PodUsage> order = parts.usage().of(shortage.signal(), pods).stream()
+                .filter(usage -> helps(shortage.signal(), usage))
+                .sorted(PodUsage.FIRST_TO_GO)
+                .toList();
+        for (PodUsage usage : order) {
+            Pod pod = usage.pod();
+            String message = message(shortage, usage);
+            if (parts.evictor().evict(pod, grace(shortage, pod), message)) {
+                leaving = Optional.of(new Leaving(pod.getMetadata().getUid(), now.plus(LONGEST_END)));
+                LOG.atWarn()
+                        .addKeyValue(
+                                "pod",
+                                pod.getMetadata().getNamespace() + "/"
+                                        + pod.getMetadata().getName())
+                        .addKeyValue("why", message)
+                        .log("evicted a pod");
+                return;
+            }
+        }
+        if (!isHelplessTold) {
+            isHelplessTold = true;
+            LOG.atWarn()
+                    .addKeyValue("resource", shortage.signal().resource())
+                    .log("the node is under resource pressure, but no pod can be evicted to relieve it");
+        }
+    }
+
+    private static boolean helps(EvictionSignal signal, PodUsage usage) {
+        return !signal.isInBytes() || signal == EvictionSignal.MEMORY || usage.used() >= WORTHWHILE_BYTES;
+    }
+
+    /** Zero for a hard threshold. */
+    private Duration grace(Shortage shortage, Pod pod) {
+        if (shortage.threshold().grace().isEmpty()) {
+            return Duration.ZERO;
+        }
+        Duration own = Duration.ofSeconds(Optional.ofNullable(pod.getSpec().getTerminationGracePeriodSeconds())
+                .orElse(30L));
+        return own.compareTo(settings.longestGrace()) < 0 ? own : settings.longestGrace();
+    }
+
+    private static String message(Shortage shortage, PodUsage usage) {
+        EvictionSignal signal = shortage.signal();
+        long capacity = shortage.level().capacity();
+        return "The node was low on resource: %s. Threshold quantity: %s, available: %s. The pod was using %s, its request is %s."
+                .formatted(
+                        signal.resource(),
+                        text(signal, shortage.threshold().least().in(capacity)),
+                        text(signal, shortage.level().available()),
+                        text(signal, usage.used()),
+                        text(signal, usage.requested()));
+    }
+
+    private static String text(EvictionSignal signal, long amount) {
+        return signal.isInBytes() && amount >= 1024 ? (amount >> 10) + "Ki" : Long.toString(amount);
+    }
+}

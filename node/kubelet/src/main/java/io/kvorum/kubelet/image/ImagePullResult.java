@@ -1,0 +1,34 @@
+package io.kvorum.kubelet.image;
+
+import java.time.Instant;
+import java.util.List;
+
+/** Result of requesting an image. */
+public sealed interface ImagePullResult {
+    /** The image is on the node; {@code how} is the message of the Pulled event. */
+    record Ready(String how) implements ImagePullResult {}
+
+    /** The image is being pulled; the caller is notified when the pull finishes. */
+    record Underway() implements ImagePullResult {}
+
+    /** The image is unavailable; retry after {@code retryAt}. */
+    record Missing(String reason, String message, Instant retryAt) implements ImagePullResult {
+        /** The events for this result, with upstream's messages and order. */
+        public List<Told> told(String image) {
+            Told error = new Told(true, "Failed", "Error: " + reason);
+            return switch (reason) {
+                case "ErrImagePull" ->
+                    List.of(
+                            new Told(true, "Failed", "Failed to pull image \"%s\": %s".formatted(image, message)),
+                            error);
+                case "ImagePullBackOff" ->
+                    List.of(new Told(false, "BackOff", "Back-off pulling image \"%s\"".formatted(image)), error);
+                case "InvalidImageName" -> List.of(new Told(true, "InspectFailed", message), error);
+                default -> List.of(new Told(true, reason, message), error);
+            };
+        }
+    }
+
+    /** An event to record for the pod. */
+    record Told(boolean warning, String reason, String message) {}
+}

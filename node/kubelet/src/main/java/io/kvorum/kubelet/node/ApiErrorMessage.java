@@ -1,0 +1,23 @@
+package io.kvorum.kubelet.node;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+
+/** Formats a failed API request as one line for the log. Stateless. */
+final class ApiErrorMessage {
+    private ApiErrorMessage() {}
+
+    /** Uses only the server's message if there is one, because the client's exception repeats it with the request and the object. */
+    static String of(Throwable failure) {
+        if (failure instanceof KubernetesClientException refused
+                && refused.getStatus() != null
+                && refused.getStatus().getMessage() != null) {
+            return refused.getStatus().getMessage();
+        }
+        // For a lost connection, only the cause has the details.
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root.equals(failure) ? String.valueOf(failure.getMessage()) : failure.getMessage() + " (" + root + ")";
+    }
+}

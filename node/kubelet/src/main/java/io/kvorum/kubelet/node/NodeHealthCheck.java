@@ -1,0 +1,121 @@
+package io.kvorum.kubelet.node;
+
+import io.kvorum.cri.CriClient;
+import io.kvorum.cri.CriException;
+import io.kvorum.cri.runtime.Image;
+import io.kvorum.cri.runtime.RuntimeCondition;
+import io.kvorum.cri.runtime.StatusResponse;
+import io.kvorum.cri.runtime.VersionResponse;
+import io.kvorum.kubelet.config.EvictionSignal;
+import io.kvorum.kubelet.devices.DeviceCount;
+import io.kvorum.kubelet.eviction.Pressure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Checks that this node can run pods: runtime, network, memory, disk and PIDs. Thread-safe; blocks briefly. */
+public final class NodeHealthCheck {
+    /** Since 1.7, containerd also has a condition that is false while its configuration uses deprecated settings. */
+    private static final List<String> REQUIRED_CONDITIONS = List.of("RuntimeReady", "NetworkReady");
+
+    private final CriClient cri;
+    private final BooleanSupplier runtimeIsUp;
+    private final Supplier<Pressure> pressure;
+    private final Supplier<List<String>> volumesInUse;
+    private final Supplier<SortedMap<String, DeviceCount>> devices;
+    private volatile boolean isShuttingDown;
+    private volatile StatusResponse runtimeStatus = StatusResponse.getDefaultInstance();
+    private volatile String runtimeVersion = "containerd://unknown";
+
+    public NodeHealthCheck(
+            CriClient cri,
+            BooleanSupplier runtimeIsUp,
+            Supplier<Pressure> pressure,
+            Supplier<List<String>> volumesInUse,
+            Supplier<SortedMap<String, DeviceCount>> devices) {
+        this.cri = cri;
+        this.runtimeIsUp = runtimeIsUp;
+        this.pressure = pressure;
+        this.volumesInUse = volumesInUse;
+        this.devices = devices;
+    }
+
+    public NodeHealth now() {
+        Optional<String> trouble = trouble();
+        Set<EvictionSignal.Condition> conditions = pressure.get().conditions();
+        return new NodeHealth(
+                trouble,
+                conditions.contains(EvictionSignal.Condition.MEMORY),
+                conditions.contains(EvictionSignal.Condition.DISK),
+                conditions.contains(EvictionSignal.Condition.PIDS),
+                trouble.isPresent() ? List.of() : images(),
+                volumesInUse.get(),
+                devices.get(),
+                runtimeStatus);
+    }
+
+    /** Marks the node as not Ready from now on. */
+    public void shutDown() {
+        isShuttingDown = true;
+    }
+
+    private Optional<String> trouble() {
+        if (isShuttingDown) {
+            return Optional.of("node is shutting down");
+        }
+        if (!runtimeIsUp.getAsBoolean()) {
+            return Optional.of("container runtime is down");
+        }
+        try {
+            runtimeStatus = cri.statusOf(false);
+            return runtimeStatus.getStatus().getConditionsList().stream()
+                    .filter(condition -> REQUIRED_CONDITIONS.contains(condition.getType()) && !condition.getStatus())
+                    .map(NodeHealthCheck::describe)
+                    .findFirst();
+        } catch (CriException failure) {
+            return Optional.of("container runtime is down: " + failure.reason());
+        }
+    }
+
+    private static String describe(RuntimeCondition condition) {
+        String what = condition.getType().equals("NetworkReady")
+                ? "container runtime network not ready"
+                : "container runtime not ready";
+        return "%s: %s=false reason:%s message:%s"
+                .formatted(what, condition.getType(), condition.getReason(), condition.getMessage());
+    }
+
+    private List<NodeHealth.NodeImage> images() {
+        List<NodeHealth.NodeImage> images = new ArrayList<>();
+        try {
+            for (Image image : cri.listImages()) {
+                List<String> names = new ArrayList<>(image.getRepoDigestsList());
+                names.addAll(image.getRepoTagsList());
+                if (!names.isEmpty()) {
+                    images.add(new NodeHealth.NodeImage(names, image.getSize()));
+                }
+            }
+        } catch (CriException failure) {
+            return List.of();
+        }
+        return images;
+    }
+
+    /** As in the Node's status, such as {@code containerd://1.6.20}. */
+    public String runtimeVersion() {
+        if (runtimeVersion.endsWith("unknown")) {
+            try {
+                VersionResponse version = cri.version();
+                runtimeVersion = version.getRuntimeName() + "://"
+                        + version.getRuntimeVersion().replaceFirst("[~+].*$", "");
+            } catch (CriException failure) {
+                return runtimeVersion;
+            }
+        }
+        return runtimeVersion;
+    }
+}

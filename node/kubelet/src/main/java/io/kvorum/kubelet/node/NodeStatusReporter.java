@@ -1,0 +1,298 @@
+package io.kvorum.kubelet.node;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSpec;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.linux.HostInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Registers the Node, renews its lease (by default every 10 s), and updates its status on a change, after missed heartbeats, and every 5
+ * minutes. {@link #register} blocks; everything else runs on background threads until {@link #close}.
+ */
+public final class NodeStatusReporter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStatusReporter.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int LEASE_SECONDS = 40;
+    private static final Duration LOOK = Duration.ofSeconds(2);
+    /** The check interval while the node is not ready, so that recovery is reported quickly. */
+    private static final Duration TROUBLED_LOOK = Duration.ofMillis(200);
+
+    private static final Duration REPORT = Duration.ofMinutes(5);
+    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final String LEASES = "kube-node-lease";
+
+    private final KubeletConfig config;
+    private final ObjectApi api;
+    private final NodeObjectBuilder view;
+    private final NodeEvents events;
+    private final Sources sources;
+    private final InstantSource clock;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Semaphore statusWanted = new Semaphore(0);
+    private final HeartbeatGap silence;
+    private final AnnotationRateLimiter annotationChanges = new AnnotationRateLimiter();
+    private NodeStatus reported = new NodeStatus();
+    private Instant reportedAt = Instant.EPOCH;
+    private boolean isTroubled = true;
+    private volatile String nodeUid = "";
+
+    /** The inputs of the node's status. {@code cachedNode} is empty until the nodes have been listed. */
+    public record Sources(
+            Supplier<NodeHealth> health, Supplier<String> runtimeVersion, Supplier<Optional<Node>> cachedNode) {}
+
+    public NodeStatusReporter(
+            KubeletConfig config,
+            ObjectApi api,
+            EventRecorder recorder,
+            String hostName,
+            Sources sources,
+            InstantSource clock) {
+        this.config = config;
+        this.api = api;
+        this.view = new NodeObjectBuilder(config, new HostInfo(), hostName);
+        this.events = NodeEvents.to(recorder, config.identity().name());
+        this.sources = sources;
+        this.clock = clock;
+        this.silence = new HeartbeatGap(clock.instant());
+    }
+
+    /** Waits until the Node exists with its first status. Returns false if closed before that. */
+    public boolean register() {
+        while (closing.getCount() > 0) {
+            try {
+                Node node = registered();
+                reported = Optional.ofNullable(node.getStatus()).orElseGet(NodeStatus::new);
+                events.started(reported, new HostInfo().bootId());
+                report();
+                renewLease();
+                Thread.ofVirtual()
+                        .name("node-lease")
+                        .start(() -> repeat(() -> pause(config.limits().leaseRenewal()), this::renewLease));
+                Thread.ofVirtual().name("node-status").start(() -> repeat(this::awaitNextLook, this::refresh));
+                return true;
+            } catch (RuntimeException notYet) {
+                LOG.atWarn()
+                        .addKeyValue("why", ApiErrorMessage.of(notYet))
+                        .log("failed to register the node, retrying");
+                pause(RETRY);
+            }
+        }
+        return false;
+    }
+
+    /** The UID of the most recently registered Node; empty before registration. Thread-safe. */
+    public String nodeUid() {
+        return nodeUid;
+    }
+
+    private Node registered() {
+        ObjectKey key = ObjectKey.ofCluster(config.identity().name());
+        api.createIfAbsent(view.fresh());
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        ObjectNode metadata = patch.putObject("metadata");
+        ObjectNode labels = metadata.putObject("labels");
+        view.labels().forEach(labels::put);
+        ObjectNode annotations = metadata.putObject("annotations");
+        SortedMap<String, String> present = view.annotations();
+        present.forEach(annotations::put);
+        Node node = api.mergePatch(Node.class, key, JSON.writeValueAsString(patch))
+                .orElseThrow(() -> new IllegalStateException("the Node object was deleted during registration"));
+        nodeUid = node.getMetadata().getUid();
+        identify(node);
+        annotationChanges.registered(present);
+        return node;
+    }
+
+    /** The provider ID is immutable, and another component may have set it. */
+    private void identify(Node node) {
+        boolean isKnown = Optional.ofNullable(node.getSpec())
+                .map(NodeSpec::getProviderID)
+                .filter(id -> !id.isEmpty())
+                .isPresent();
+        if (!isKnown && view.providerId().isPresent()) {
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            patch.putObject("spec").put("providerID", view.providerId().get());
+            api.mergePatch(Node.class, ObjectKey.ofCluster(config.identity().name()), JSON.writeValueAsString(patch));
+        }
+    }
+
+    /** The status comes first: a webhook that rejects Node updates must not keep this node from becoming Ready. */
+    private void refresh() {
+        report();
+        annotate();
+    }
+
+    /** Reports what changed; on the status thread only, after registration. */
+    private void report() {
+        Instant now = clock.instant();
+        NodeHealth found = sources.health().get();
+        isTroubled = found.trouble().isPresent();
+        NodeStatus status = view.status(found, sources.runtimeVersion().get(), reported, now);
+        NodeStatus stored = sources.cachedNode().get().map(Node::getStatus).orElse(reported);
+        Map<String, @Nullable String> extended = ExtendedResources.allocatableChanges(stored, status);
+        if (!NodeObjectBuilder.differ(status, reported)
+                && extended.isEmpty()
+                && !silence.isOver()
+                && reportedAt.plus(REPORT).isAfter(now)) {
+            return;
+        }
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        // A merge patch keeps omitted fields, so an empty volumesInUse must be set to null.
+        ObjectNode changed = patch.putObject("status").putNull("volumesInUse");
+        changed.setAll((ObjectNode)
+                JSON.readTree(api.client().getKubernetesSerialization().asJson(status)));
+        extended.forEach(changed.withObjectProperty("allocatable")::put);
+        if (config.identity().awaitsCloud() && hasAddresses(reported)) {
+            changed.remove("addresses"); // The cloud controller manager sets the addresses.
+        }
+        ObjectKey key = ObjectKey.ofCluster(config.identity().name());
+        if (api.mergePatchStatus(Node.class, key, JSON.writeValueAsString(patch))
+                .isPresent()) {
+            events.changed(reported, status);
+            reported = status;
+            reportedAt = now;
+            silence.reported();
+        } else {
+            LOG.atWarn()
+                    .addKeyValue("node", config.identity().name())
+                    .log("node object was deleted, registering again");
+            registered();
+        }
+    }
+
+    private static boolean hasAddresses(NodeStatus status) {
+        return status.getAddresses() != null && !status.getAddresses().isEmpty();
+    }
+
+    private void annotate() {
+        Instant now = clock.instant();
+        if (!annotationChanges.isLookDue(now)) {
+            return;
+        }
+        SortedMap<String, String> annotations = view.annotations();
+        if (annotationChanges.areDue(annotations, now)) {
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            ObjectNode changed = patch.putObject("metadata").putObject("annotations");
+            annotations.forEach(changed::put);
+            ObjectKey key = ObjectKey.ofCluster(config.identity().name());
+            api.mergePatch(Node.class, key, JSON.writeValueAsString(patch));
+            annotationChanges.written(annotations, now);
+        }
+    }
+
+    private void renewLease() {
+        ObjectKey key = new ObjectKey(LEASES, config.identity().name());
+        ZonedDateTime now = ZonedDateTime.ofInstant(clock.instant().truncatedTo(ChronoUnit.MICROS), ZoneOffset.UTC);
+        try {
+            OwnerReference owner = owner();
+            Optional<Lease> renewed = api.mergePatch(Lease.class, key, """
+                {"metadata":{"ownerReferences":[%s]},"spec":{"renewTime":"%s"}}
+                """.formatted(
+                            api.client().getKubernetesSerialization().asJson(owner), microTime(now)));
+            if (renewed.isEmpty()) {
+                api.createIfAbsent(new LeaseBuilder()
+                        .withNewMetadata()
+                        .withNamespace(LEASES)
+                        .withName(config.identity().name())
+                        .withOwnerReferences(owner)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withHolderIdentity(config.identity().name())
+                        .withLeaseDurationSeconds(LEASE_SECONDS)
+                        .withRenewTime(now)
+                        .endSpec()
+                        .build());
+            }
+            silence.heard(clock.instant(), config.limits().leaseRenewal());
+        } catch (KubernetesClientException failure) {
+            LOG.atWarn().addKeyValue("why", ApiErrorMessage.of(failure)).log("failed to renew the node lease");
+        }
+    }
+
+    /** Makes the lease be deleted with its Node. */
+    private OwnerReference owner() {
+        return new OwnerReferenceBuilder()
+                .withApiVersion("v1")
+                .withKind("Node")
+                .withName(config.identity().name())
+                .withUid(nodeUid)
+                .build();
+    }
+
+    private static String microTime(ZonedDateTime time) {
+        return java.time.format.DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'")
+                .format(time);
+    }
+
+    /** Triggers a status check and update before the next interval. Thread-safe. */
+    public void reportSoon() {
+        statusWanted.release();
+    }
+
+    /** True when closed. */
+    private boolean awaitNextLook() {
+        try {
+            var _ = statusWanted.tryAcquire((isTroubled ? TROUBLED_LOOK : LOOK).toMillis(), TimeUnit.MILLISECONDS);
+            return closing.getCount() == 0;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    /** @param wait returns true to stop */
+    private void repeat(BooleanSupplier wait, Runnable act) {
+        while (!wait.getAsBoolean()) {
+            try {
+                act.run();
+            } catch (RuntimeException failure) {
+                LOG.atWarn()
+                        .addKeyValue("why", ApiErrorMessage.of(failure))
+                        .log("failed to update the node status, retrying");
+            }
+        }
+    }
+
+    private boolean pause(Duration time) {
+        try {
+            return closing.await(time.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

@@ -1,0 +1,73 @@
+package io.kvorum.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.cri.CriException;
+import io.kvorum.cri.runtime.ContainerStatsFilter;
+import io.kvorum.cri.runtime.LinuxContainerResources;
+import io.kvorum.kubelet.desired.PodResources;
+import io.kvorum.kubelet.desired.ResourceAmounts;
+import java.util.Optional;
+
+/** Updates the limits of running containers and of their pod's cgroup. Used only by the pod worker's thread. */
+final class ResizeActions {
+    /** Zero would leave a limit as it is. */
+    private static final long NO_LIMIT = -1;
+
+    private final PodWorkerContext environment;
+
+    ResizeActions(PodWorkerContext environment) {
+        this.environment = environment;
+    }
+
+    /** Raises the limits of the pod's cgroup to fit both the old and the new resources. */
+    void widen(Pod before, Pod pod) {
+        limit(pod, new PodResources(before).total().wider(new PodResources(pod).total()));
+    }
+
+    /** Limits the pod's cgroup to what its containers have now. */
+    void settle(Pod pod) {
+        limit(pod, new PodResources(pod).total());
+    }
+
+    private void limit(Pod pod, ResourceAmounts amounts) {
+        environment.cgroups().apply(pod, amounts);
+    }
+
+    /** Resizes a running container in place. Returns the error if that fails. */
+    Optional<String> update(Pod pod, Container container, ObservedContainer running) {
+        long limit = new PodResources(pod).of(container).memoryLimit();
+        try {
+            long used = limit == 0 ? 0 : memoryOf(running);
+            // The lower limit would cause an OOM kill.
+            if (used > limit) {
+                return Optional.of(
+                        "cannot decrease memory limits: attempting to set container \"%s\" memory limit (%d) below current usage (%d)"
+                                .formatted(container.getName(), limit, used));
+            }
+            environment.cri().updateContainerResources(running.id(), explicit(pod, container));
+            return Optional.empty();
+        } catch (CriException refused) {
+            return Optional.of("container %s: %s".formatted(container.getName(), refused.reason()));
+        }
+    }
+
+    private long memoryOf(ObservedContainer running) {
+        return environment
+                .cri()
+                .containerStats(
+                        ContainerStatsFilter.newBuilder().setId(running.id()).build())
+                .stream()
+                .mapToLong(stats -> stats.getMemory().getWorkingSetBytes().getValue())
+                .sum();
+    }
+
+    private LinuxContainerResources explicit(Pod pod, Container container) {
+        LinuxContainerResources wanted = new ContainerSpec(pod, container)
+                .resources(environment.machine().memoryBytes());
+        return wanted.toBuilder()
+                .setCpuQuota(wanted.getCpuQuota() == 0 ? NO_LIMIT : wanted.getCpuQuota())
+                .setMemoryLimitInBytes(wanted.getMemoryLimitInBytes() == 0 ? NO_LIMIT : wanted.getMemoryLimitInBytes())
+                .build();
+    }
+}

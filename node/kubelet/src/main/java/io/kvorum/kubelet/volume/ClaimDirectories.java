@@ -1,0 +1,44 @@
+package io.kvorum.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.PodClaims;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The directories of the claim volumes of this node's pods, for volume metrics. Thread-safe. */
+public final class ClaimDirectories {
+    private final Map<String, Map<ObjectKey, Path>> byPodUid = new ConcurrentHashMap<>();
+
+    /** @param places all the pod's volumes, by name */
+    void keep(Pod pod, Map<String, PreparedVolume> places) {
+        Map<ObjectKey, Path> folders = new HashMap<>();
+        for (Volume volume : pod.getSpec().getVolumes()) {
+            Optional<ObjectKey> claim = PodClaims.of(pod, volume)
+                    .filter(key -> !ClaimUse.of(pod, volume, key.name(), false).asDevice());
+            @Nullable PreparedVolume place = places.get(volume.getName());
+            if (claim.isPresent() && place != null) {
+                folders.put(claim.get(), place.path());
+            }
+        }
+        byPodUid.put(pod.getMetadata().getUid(), folders);
+    }
+
+    void forget(String podUid) {
+        byPodUid.remove(podUid);
+    }
+
+    /** One directory per claim. Excludes block devices. */
+    public SortedMap<ObjectKey, Path> all() {
+        SortedMap<ObjectKey, Path> all = new TreeMap<>();
+        byPodUid.values().forEach(folders -> all.putAll(folders));
+        return all;
+    }
+}

@@ -1,0 +1,171 @@
+package io.kvorum.kubelet.eviction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.kvorum.kubelet.config.EvictionSettings;
+import io.kvorum.kubelet.config.EvictionSignal;
+import io.kvorum.kubelet.config.Threshold;
+import io.kvorum.kubelet.config.ThresholdValue;
+import io.kvorum.kubelet.eviction.Pressure.Level;
+import io.kvorum.kubelet.eviction.Pressure.Shortage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class NodePressureEvictionTest {
+    private static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
+    private static final long MEBIBYTE = 1 << 20;
+
+    private final List<Pod> pods = new ArrayList<>();
+    private final Map<String, Long> used = new HashMap<>();
+    private final List<String> acts = new ArrayList<>();
+    private Pressure pressure = Pressure.NONE;
+    private Runnable images = () -> {};
+
+    private final NodePressureEviction relief = new NodePressureEviction(
+            new EvictionSettings(List.of(), Duration.ofMinutes(5), Duration.ofSeconds(20)),
+            new NodePressureEviction.Parts(
+                    () -> pressure,
+                    () -> {
+                        acts.add("images");
+                        images.run();
+                    },
+                    () -> List.copyOf(pods),
+                    (signal, measured) -> measured.stream()
+                            .map(pod -> PodUsage.of(
+                                    pod, signal, used.get(pod.getMetadata().getUid())))
+                            .toList(),
+                    (pod, grace, message) ->
+                            acts.add(pod.getMetadata().getUid() + " " + grace.toSeconds() + " " + message),
+                    (reason, message) -> {}));
+
+    @Test
+    void podsAboveTheirRequestAreEvictedFirstThenByPriority() {
+        pod("within", 0, 500, 400);
+        pod("important", 1000, 100, 900);
+        pod("small", 0, 100, 200);
+        pod("large", 0, 100, 300);
+        assertThat(pods.stream()
+                        .map(pod -> PodUsage.of(
+                                pod,
+                                EvictionSignal.MEMORY,
+                                used.get(pod.getMetadata().getUid())))
+                        .sorted(PodUsage.FIRST_TO_GO)
+                        .map(usage -> usage.pod().getMetadata().getUid()))
+                .containsExactly("large", "small", "important", "within");
+    }
+
+    @Test
+    void criticalPodsAndThoseThatAreOverAreSpared() {
+        pod("critical", 2_000_000_000, 0, 900);
+        pod("over", 0, 0, 900);
+        pods.set(1, ended(pods.get(1)));
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
+
+        relief.step(START);
+
+        assertThat(acts).isEmpty();
+    }
+
+    @Test
+    void aHardMemoryThresholdEvictsImmediatelyWithAMessage() {
+        pod("a", 0, 64, 230);
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
+
+        relief.step(START);
+
+        assertThat(acts)
+                .containsExactly(
+                        "a 0 The node was low on resource: memory. Threshold quantity: 102400Ki, available: 51200Ki."
+                                + " The pod was using 235520Ki, its request is 65536Ki.");
+    }
+
+    @Test
+    void aSoftThresholdGrantsAGracePeriod() {
+        pod("a", 0, 64, 230);
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.of(Duration.ofMinutes(1)));
+        relief.step(START);
+        assertThat(acts).singleElement().asString().startsWith("a 20 ");
+    }
+
+    @Test
+    void theNextEvictionWaitsForThePreviousPodToTerminate() {
+        pod("a", 0, 0, 300);
+        pod("b", 0, 0, 200);
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
+
+        relief.step(START);
+        relief.step(START.plusSeconds(10));
+        assertThat(acts).hasSize(1);
+
+        pods.set(0, ended(pods.get(0)));
+        relief.step(START.plusSeconds(20));
+        assertThat(acts).hasSize(2).last().asString().startsWith("b ");
+    }
+
+    @Test
+    void aFullDiskIsRelievedOfImagesAndOnlyThenOfPods() {
+        pod("a", 0, 0, 300);
+        pressure = shortOf(EvictionSignal.IMAGE_DISK, Optional.empty());
+        Pressure full = pressure;
+        images = () -> pressure = Pressure.NONE;
+
+        relief.step(START);
+        assertThat(acts).containsExactly("images");
+
+        pressure = full;
+        images = () -> {};
+        relief.step(START.plusSeconds(10));
+        assertThat(acts).hasSize(3).last().asString().startsWith("a ");
+    }
+
+    @Test
+    void aPodThatHoldsNothingOnAFullDiskStays() {
+        pod("a", 0, 0, 0);
+        pressure = shortOf(EvictionSignal.NODE_DISK, Optional.empty());
+        relief.step(START);
+        assertThat(acts).containsExactly("images");
+    }
+
+    private void pod(String uid, int priority, long requestedMebibytes, long usedMebibytes) {
+        pods.add(new PodBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName(uid)
+                .withUid(uid)
+                .endMetadata()
+                .withNewSpec()
+                .withPriority(priority)
+                .addNewContainer()
+                .withNewResources()
+                .addToRequests("memory", new Quantity(Long.toString(requestedMebibytes * MEBIBYTE)))
+                .endResources()
+                .endContainer()
+                .endSpec()
+                .build());
+        used.put(uid, usedMebibytes * MEBIBYTE);
+    }
+
+    private static Pod ended(Pod pod) {
+        return new PodBuilder(pod)
+                .withNewStatus()
+                .withPhase("Failed")
+                .endStatus()
+                .build();
+    }
+
+    private static Pressure shortOf(EvictionSignal signal, Optional<Duration> grace) {
+        Threshold threshold = new Threshold(signal, ThresholdValue.of(100 * MEBIBYTE), ThresholdValue.NONE, grace);
+        return new Pressure(
+                Set.of(signal.condition()), List.of(new Shortage(threshold, new Level(50 * MEBIBYTE, 1 << 30))));
+    }
+}

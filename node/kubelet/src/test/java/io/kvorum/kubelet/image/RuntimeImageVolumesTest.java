@@ -1,0 +1,33 @@
+package io.kvorum.kubelet.image;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.cri.CriClient;
+import io.kvorum.kubelet.volume.FakeClusterObjects;
+import io.kvorum.kubelet.volume.FakeMounts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RuntimeImageVolumesTest {
+    @Test
+    void aFailureToReleaseAnImageIsReported(@TempDir Path folder) {
+        try (var cri = new CriClient(folder.resolve("none"))) {
+            var pulls = new ImagePulls(
+                    cri,
+                    _ -> false,
+                    new ImagePulls.Access(new FakeClusterObjects(), _ -> List.of(), folder),
+                    Duration.ofSeconds(1),
+                    InstantSource.system());
+            var images = new RuntimeImageVolumes(cri, pulls, new FakeMounts(), Duration.ZERO);
+
+            assertThatThrownBy(() -> images.release("1234", "models"))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("still holds the image of volume \"models\"");
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.kvorum.kubelet.lab;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.kvorum.kubelet.Kubelet;
+import io.kvorum.kubelet.NodeRuntime;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.containerd.ContainerDefaults;
+import io.kvorum.kubelet.containerd.NodePrograms;
+import io.kvorum.kubelet.containerd.PodNetwork;
+import io.kvorum.kubelet.registry.Registries;
+import io.kvorum.kubelet.registry.RegistryHosts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+
+/** Runs a kubelet on a lab host. The arguments are the host's address, a key file and the API server's URL. */
+public final class LabKubelet {
+    private LabKubelet() {}
+
+    static KubeletConfig config(String address, Path keys) throws Exception {
+        return new KubeletConfig(
+                new KubeletConfig.Identity(
+                        "h1",
+                        address,
+                        List.of(),
+                        "v1.36.0+k3s1",
+                        "",
+                        false,
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        List.of(),
+                        List.of("control-plane")),
+                NodePaths.under(Path.of("/var/lib/rancher/k3s")),
+                new KubeletConfig.Network(
+                        "10.43.0.10", "cluster.local", "10.42.0.0/16", "10.43.0.0/16", "/etc/resolv.conf"),
+                new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
+                KubeletConfig.Limits.usual(),
+                new KubeletConfig.Door(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)));
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        String address = arguments[0];
+        KubernetesClient client = new KubernetesClientBuilder()
+                .withConfig(new ConfigBuilder(Config.empty())
+                        .withMasterUrl(arguments[2])
+                        .withOnlyHttpWatches(true)
+                        .build())
+                .build();
+        KubeletConfig config = config(address, Path.of(arguments[1]));
+        NodeRuntime runtime = NodeRuntime.start(new NodeRuntime.Plan(
+                config.paths(),
+                new NodePrograms(Path.of("/nonexistent"), false),
+                Optional.empty(),
+                PodNetwork.BUILT_IN,
+                config.images().pauseImage(),
+                ContainerDefaults.USUAL,
+                new RegistryHosts(Registries.NONE),
+                Path.of("/nonexistent"),
+                () -> {}));
+        Kubelet agent = new Kubelet(config, client, client, runtime, InstantSource.system());
+        agent.start();
+        CountDownLatch stopping = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            agent.close();
+            runtime.close();
+            stopping.countDown();
+        }));
+        stopping.await();
+    }
+}

@@ -1,0 +1,127 @@
+package io.kvorum.kubelet.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LocalPathDirectoriesTest {
+    private static final String NAME = "pvc-1_default_data";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aVolumeIsOpenToWhateverUserAContainerRunsAsAndKeepsItsData() throws IOException {
+        String storage = folder.resolve("storage").toString();
+        LocalPathDirectories.make(LocalPathDirectory.of(storage, NAME), 0);
+        Path volume = folder.resolve("storage").resolve(NAME);
+        assertThat(Files.getPosixFilePermissions(volume)).isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.writeString(volume.resolve("file"), "kept");
+
+        LocalPathDirectories.make(LocalPathDirectory.of(storage, NAME), 0);
+        assertThat(volume.resolve("file")).hasContent("kept");
+
+        LocalPathDirectories.remove(LocalPathDirectory.of(storage, NAME));
+        LocalPathDirectories.remove(LocalPathDirectory.of(storage, NAME));
+        assertThat(volume).doesNotExist();
+        assertThat(folder.resolve("storage")).exists();
+    }
+
+    @Test
+    void aHalfCreatedDirectoryIsMadeWritableAndOneWithDataIsUnchanged() throws IOException {
+        Path volume = Files.createDirectory(folder.resolve(NAME));
+        Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        LocalPathDirectories.make(LocalPathDirectory.of(folder.toString(), NAME), 0);
+        assertThat(Files.getPosixFilePermissions(volume)).isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        Files.writeString(volume.resolve("orders.db"), "1");
+        Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwx------"));
+        LocalPathDirectories.make(LocalPathDirectory.of(folder.toString(), NAME), 0);
+        assertThat(Files.getPosixFilePermissions(volume)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void aVolumeOnAShareWaitsUntilTheShareIsMounted() throws IOException {
+        Path share = folder.resolve("share");
+        assertThatThrownBy(() -> LocalPathDirectories.makeOnShare(LocalPathDirectory.of(share.toString(), NAME)))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("mount the share");
+
+        Files.createDirectory(share);
+        LocalPathDirectories.makeOnShare(LocalPathDirectory.of(share.toString(), NAME));
+
+        assertThat(share.resolve(NAME)).isDirectory();
+    }
+
+    @Test
+    void noVolumeIsCreatedOnANearlyFullDisk() throws IOException {
+        LocalPathDirectories.requireRoom(Path.of("/data"), 6L << 30, 100L << 30);
+
+        assertThatThrownBy(() -> LocalPathDirectories.requireRoom(Path.of("/data"), 4L << 30, 100L << 30))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("4096 of 102400 MB are free");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/data, ..",
+        "/data, pvc-1/../../etc",
+        "/data, other",
+        "/, pvc-1",
+        "data, pvc-1",
+        "/data/../etc, pvc-1",
+        "'', pvc-1",
+    })
+    void nothingElseIsCreatedOrRemoved(String parent, String name) {
+        assertThatThrownBy(() -> LocalPathDirectory.of(parent, name)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aVolumeMayBeNamedAfterItsClaim() throws IOException {
+        LocalPathDirectory place = LocalPathDirectory.below(folder.toString(), "shop/db");
+        LocalPathDirectories.make(place, 0);
+        assertThat(Files.getPosixFilePermissions(folder.resolve("shop/db")))
+                .isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        LocalPathDirectories.remove(place);
+        assertThat(folder.resolve("shop/db")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/data, ../etc", "/data, shop/../../etc", "/data, /etc", "/data, .", "/data, ''", "/, etc", "'', etc"})
+    void aNameCannotEscapeTheVolumeDirectory(String root, String name) {
+        assertThatThrownBy(() -> LocalPathDirectory.below(root, name)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aLinkCreatedByAContainerIsNeverFollowed() throws IOException {
+        Path kept = Files.createDirectories(folder.resolve("kept/data"));
+        Files.createDirectories(folder.resolve("volumes/shop"));
+        Files.createSymbolicLink(folder.resolve("volumes/shop/db"), folder.resolve("kept"));
+        LocalPathDirectory place =
+                LocalPathDirectory.below(folder.resolve("volumes").toString(), "shop/db/data");
+
+        assertThatThrownBy(() -> LocalPathDirectories.make(place, 0)).hasMessageContaining("is a symbolic link");
+        assertThatThrownBy(() -> LocalPathDirectories.remove(place)).hasMessageContaining("is a symbolic link");
+        assertThat(kept).isDirectory();
+    }
+
+    @Test
+    void rootIsClosedToOtherUsers() throws IOException {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        LocalPathDirectories.make(LocalPathDirectory.of(folder.toString(), NAME), 0);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)))
+                .isEqualTo("rwx------");
+    }
+}

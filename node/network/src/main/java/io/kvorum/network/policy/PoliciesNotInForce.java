@@ -1,8 +1,0 @@
-package io.kvorum.network.policy;
-
-/** A pod's policy rules were not loaded in time, so the pod must not start yet. */
-public final class PoliciesNotInForce extends RuntimeException {
-    PoliciesNotInForce(String pod) {
-        super("the network policies for pod " + pod + " are not enforced yet; see the node's log");
-    }
-}

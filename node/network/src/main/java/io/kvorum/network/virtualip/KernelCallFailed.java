@@ -1,0 +1,20 @@
+package io.kvorum.network.virtualip;
+
+/** The kernel rejected an operation on a virtual IP address. */
+final class KernelCallFailed extends RuntimeException {
+    private static final int EPERM = 1;
+    private static final int ENODEV = 19;
+
+    /** @param errno as in errno.h */
+    KernelCallFailed(String attempt, int errno) {
+        super("%s failed: %s".formatted(attempt, reason(errno)));
+    }
+
+    private static String reason(int errno) {
+        return switch (errno) {
+            case EPERM -> "this requires root, or CAP_NET_ADMIN and CAP_NET_RAW";
+            case ENODEV -> "the interface no longer exists";
+            default -> "errno " + errno;
+        };
+    }
+}

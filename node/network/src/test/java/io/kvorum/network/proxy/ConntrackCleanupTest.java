@@ -1,0 +1,116 @@
+package io.kvorum.network.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.network.NodeWithPod;
+import io.kvorum.network.proxy.ServicePortRules.Outside;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests an external client's open connection to one of two pods, through the kernel. */
+class ConntrackCleanupTest {
+    private static final ProxyConfig CONFIG =
+            new ProxyConfig("node", NodeWithPod.NODE, List.of(), "10.42.0.0/16", Optional.empty());
+    private static final String OTHER_POD = "10.42.0.6";
+    /** Connects, waits for input, and only then sends a request. */
+    private static final String CALLER = """
+            exec 3<>/dev/tcp/$0/30080 || exit 9
+            touch connected
+            until [ -e asks ]; do sleep 0.02; done
+            printf 'GET /BSD HTTP/1.0\\r\\n\\r\\n' >&3
+            timeout 5 cat <&3
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private NodeWithPod hosts;
+    private ConntrackCleanup flows;
+
+    @BeforeEach
+    void start() {
+        hosts = new NodeWithPod();
+        hosts.addPod("second", OTHER_POD);
+        for (String pod : List.of("pod", "second")) {
+            hosts.start(pod, "busybox", "httpd", "-f", "-p", "8080", "-h", "/usr/share/common-licenses");
+        }
+        flows = new ConntrackCleanup(hosts.place("node"));
+    }
+
+    @AfterEach
+    void stop() {
+        if (hosts != null) {
+            hosts.close();
+        }
+    }
+
+    private List<ServicePortRules> leadTo(String pod) {
+        List<ServicePortRules> rules = List.of(new ServicePortRules(
+                "default/web:80/tcp",
+                "tcp",
+                "10.43.0.7",
+                80,
+                new Outside(Optional.of(30080), List.of(), List.of(), List.of(), false),
+                List.of(new Backend(pod, 8080, false)),
+                false,
+                Optional.empty()));
+        hosts.load("node", NftScript.whole(NftTableBuilder.table(rules, CONFIG)));
+        return rules;
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime()).as(what).isLessThan(end);
+            LockSupport.parkNanos(20_000_000);
+        }
+    }
+
+    /** The data that a client reads on a connection opened before the Service's pod changed. */
+    private String readAcrossAChange(Set<String> silent) throws Exception {
+        flows.follow(leadTo(NodeWithPod.POD), Set.of());
+        await(
+                "a web server in each pod",
+                () -> List.of(NodeWithPod.POD, OTHER_POD).stream()
+                        .allMatch(pod -> hosts.succeeds(
+                                "node", "curl", "-sf", "-o", "/dev/null", "http://" + pod + ":8080/BSD")));
+        List<String> command = new ArrayList<>(hosts.place("other"));
+        command.addAll(List.of("bash", "-c", CALLER, NodeWithPod.NODE));
+        Path output = folder.resolve("output");
+        Process caller = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            await("a connection", () -> Files.exists(folder.resolve("connected")));
+            flows.follow(leadTo(OTHER_POD), silent);
+            Files.createFile(folder.resolve("asks"));
+            assertThat(caller.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            return Files.readString(output);
+        } finally {
+            caller.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aConnectionToAnUnreachableNodeIsResetSoThatTheClientCanReconnect() throws Exception {
+        assertThat(readAcrossAChange(Set.of(NodeWithPod.POD))).contains("reset").doesNotContain("200 OK");
+    }
+
+    @Test
+    void aConnectionToATerminatingPodContinues() throws Exception {
+        assertThat(readAcrossAChange(Set.of())).contains("200 OK");
+    }
+}

@@ -1,0 +1,172 @@
+package io.kvorum.engine;
+
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.Alarm;
+import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberId;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.Fence;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the hashes of the members' histories, like etcd's corruption check. Runs on a dedicated thread of the leader, soon after its
+ * election and then every few minutes. Raises the CORRUPT alarm, which stops the whole cluster, for each member that differs from the
+ * majority, or for all members if there is no majority.
+ */
+final class CorruptionCheck implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(CorruptionCheck.class);
+    private static final Duration AFTER_ELECTION = Duration.ofSeconds(20);
+    private static final Duration EVERY = Duration.ofMinutes(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final ReplicatedLog log;
+    private final Maintenance upkeep;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+    /** Hashing reads the whole history; only the leader requests it. */
+    private final Semaphore hashing = new Semaphore(2);
+
+    private volatile boolean isLeading;
+
+    CorruptionCheck(ReplicatedLog log, Maintenance upkeep) {
+        this.log = log;
+        this.upkeep = upkeep;
+        this.thread = Thread.ofVirtual().name("history-check").start(this::run);
+    }
+
+    void leadership(@Nullable Fence fence) {
+        isLeading = fence != null;
+    }
+
+    private void run() {
+        try {
+            Duration pause = AFTER_ELECTION;
+            while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+                pause = isLeading ? EVERY : AFTER_ELECTION;
+                if (isLeading) {
+                    checkQuietly();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void checkQuietly() {
+        try {
+            List<MemberId> odd = check();
+            if (!odd.isEmpty()) {
+                logger.atError()
+                        .addKeyValue("members", odd)
+                        .log("corruption check found different hashes on the members");
+            }
+        } catch (StoreException | LogUnavailable e) {
+            logger.atDebug().setCause(e).log("failed to compare the hashes of the members");
+        }
+    }
+
+    /**
+     * Returns the members that differ, and raises the alarm for them. Skips members that do not respond or have another compaction
+     * revision. Two checks must agree, because the alarm stops the cluster.
+     */
+    List<MemberId> check() {
+        if (log.members().size() < 2 || compare().isEmpty()) {
+            return List.of();
+        }
+        List<MemberId> odd = compare();
+        for (MemberId member : odd) {
+            Alarm alarm = new Alarm(member.value(), Alarm.Kind.CORRUPT);
+            if (!upkeep.alarms().contains(alarm)) {
+                upkeep.raise(alarm);
+            }
+        }
+        return odd;
+    }
+
+    private List<MemberId> compare() {
+        Maintenance.HistoryHash own = upkeep.hashHistory(Revision.ZERO);
+        Map<MemberId, Integer> hashes = new HashMap<>();
+        hashes.put(log.self(), own.hash());
+        for (Member member : log.members()) {
+            if (!member.id().equals(log.self())) {
+                Integer hash = hashAt(member.id(), own);
+                if (hash != null) {
+                    hashes.put(member.id(), hash);
+                }
+            }
+        }
+        return odd(hashes);
+    }
+
+    private static List<MemberId> odd(Map<MemberId, Integer> hashes) {
+        Map<Integer, Integer> votes = new HashMap<>();
+        hashes.values().forEach(hash -> votes.merge(hash, 1, Integer::sum));
+        List<MemberId> odd = new ArrayList<>();
+        hashes.forEach((member, hash) -> {
+            if (2 * votes.getOrDefault(hash, 0) <= hashes.size()) {
+                odd.add(member);
+            }
+        });
+        odd.sort(Comparator.comparing(MemberId::value, Long::compareUnsigned));
+        return odd;
+    }
+
+    /** Returns null if the member cannot hash the same range of history. */
+    private @Nullable Integer hashAt(MemberId member, Maintenance.HistoryHash own) {
+        ByteWriter question = new ByteWriter(16);
+        question.number(own.upTo().value());
+        try {
+            Bytes answer = log.ask(member, question.toBytes(), PATIENCE);
+            if (answer.isEmpty()) {
+                return null;
+            }
+            ByteReader in = new ByteReader(answer);
+            long upTo = in.number();
+            long compacted = in.number();
+            int hash = (int) in.number();
+            return upTo == own.upTo().value() && compacted == own.compacted().value() ? hash : null;
+        } catch (LogUnavailable e) {
+            return null;
+        }
+    }
+
+    /** Handles the leader's hash request. Returns empty bytes if this member cannot compute the hash. */
+    Bytes answer(Bytes question) {
+        Revision upTo = new Revision(new ByteReader(question).number());
+        if (!hashing.tryAcquire()) {
+            return Bytes.EMPTY;
+        }
+        try {
+            Maintenance.HistoryHash own = upkeep.hashHistory(upTo);
+            ByteWriter answer = new ByteWriter(16);
+            answer.number(own.upTo().value());
+            answer.number(own.compacted().value());
+            answer.number(own.hash());
+            return answer.toBytes();
+        } catch (StoreException e) {
+            return Bytes.EMPTY;
+        } finally {
+            hashing.release();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        thread.interrupt();
+    }
+}

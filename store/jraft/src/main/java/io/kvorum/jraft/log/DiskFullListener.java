@@ -1,0 +1,57 @@
+package io.kvorum.jraft.log;
+
+import java.io.IOException;
+
+/** Is notified when the disk has no space for more entries. Called by the appending thread. */
+public interface DiskFullListener {
+    /** Does not wait for space, so the log rejects further writes. */
+    DiskFullListener NONE = new DiskFullListener() {
+        @Override
+        public boolean waitForRoom(IOException shortage) {
+            return false;
+        }
+
+        @Override
+        public void roomAgain() {
+            // Nothing was waiting.
+        }
+    };
+
+    /** Waits briefly. Returns true if the write should be retried. */
+    boolean waitForRoom(IOException shortage);
+
+    /** Called when there is free space again. */
+    void roomAgain();
+
+    /** A write that leaves no partial data when the disk is full. */
+    interface Write<T> {
+        T run() throws IOException;
+    }
+
+    /** Retries the write while the disk is full. */
+    default <T> T retry(Write<T> write) throws IOException {
+        boolean isShort = false;
+        try {
+            while (true) {
+                try {
+                    return write.run();
+                } catch (IOException e) {
+                    isShort |= isShortage(e);
+                    if (!isShortage(e) || !waitForRoom(e)) {
+                        throw e;
+                    }
+                }
+            }
+        } finally {
+            if (isShort) {
+                roomAgain(); // also after an interrupt; another writer that still waits reports the shortage again
+            }
+        }
+    }
+
+    /** The JDK reports a full disk only through the operating system's message. */
+    static boolean isShortage(IOException failure) {
+        String text = String.valueOf(failure.getMessage());
+        return text.contains("No space left on device") || text.contains("Disk quota exceeded");
+    }
+}

@@ -1,0 +1,55 @@
+package io.kvorum.sql;
+
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Runs a database call on a separate thread, so that the caller can continue if it hangs. Single-use. */
+final class BackgroundCall<T> {
+    /** The interval at which a caller checks for an outage once its {@code patience} has passed. */
+    private static final Duration LOOK = Duration.ofMillis(250);
+
+    private final CompletableFuture<T> answer = new CompletableFuture<>();
+
+    BackgroundCall(Supplier<T> question) {
+        Thread.ofVirtual().name("sql-question").start(() -> {
+            try {
+                answer.complete(question.get());
+            } catch (RuntimeException e) {
+                answer.completeExceptionally(e);
+            }
+        });
+    }
+
+    /**
+     * After {@code patience}, waits only while the database is reachable.
+     *
+     * @throws StoreException.NoQuorum if it is unreachable then
+     */
+    T await(Duration patience, Supplier<Optional<Instant>> awaySince) {
+        Duration next = patience;
+        while (true) {
+            try {
+                return answer.get(next.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                next = LOOK;
+                awaySince.get().ifPresent(since -> {
+                    throw new StoreException.NoQuorum(since, "the database has been unreachable since " + since);
+                });
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof StoreException refused
+                        ? refused
+                        : new IllegalStateException(e.getCause());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StoreException.Busy();
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.kvorum.sql;
+
+import io.kvorum.model.KeyRange;
+import io.kvorum.mvcc.Event;
+import io.kvorum.store.StoreException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the changes of the table to this server's watchers. Thread-safe. One thread at a time reads other servers' writes, with the
+ * lock held, because watchers must get events in revision order.
+ */
+final class ChangeFeed {
+    private static final int ROWS_AT_A_TIME = 500;
+    private static final long MOST_BYTES_A_STRETCH = 1 << 20;
+
+    private final Database database;
+    private final Watches watches;
+    private final Duration patience;
+    private final ReentrantLock lock = new ReentrantLock();
+    /** The start of the last complete poll, in nanoseconds. Guarded by the lock. */
+    private long lookedAt = System.nanoTime();
+
+    /** The last change delivered to watchers; null before the first. */
+    private volatile @Nullable Row last;
+
+    /** The table had less than this server has seen. */
+    private volatile boolean sawLess;
+
+    private volatile long newest;
+    /** Never beyond {@link #newest}. */
+    private volatile long compacted;
+
+    ChangeFeed(Database database, SqlSettings settings, long newest, long compacted) {
+        this.database = database;
+        this.patience = settings.requestDeadline();
+        this.newest = newest;
+        this.compacted = compacted;
+        this.watches = new Watches(settings.historyBytes(), newest, new TableHistory());
+    }
+
+    long newest() {
+        return newest;
+    }
+
+    long compacted() {
+        return compacted;
+    }
+
+    /** Empty before there was a change. */
+    Optional<SeenChange> lastSeen() {
+        return Optional.ofNullable(last).map(SeenChange::of);
+    }
+
+    /** Returns true if the last poll found an older revision than this server had already seen. */
+    boolean sawLess() {
+        return sawLess;
+    }
+
+    /** Reads rows of old revisions. Another server may have deleted some, so check {@link #compacted()} afterwards. */
+    <T> T readHistory(ReaderPool.Look<T> look) {
+        record Found<A>(A answer, long compacted) {}
+        Found<T> found = database.read(table -> new Found<>(look.at(table), table.compacted()));
+        if (found.compacted() > compacted) {
+            lookForNews();
+        }
+        return found.answer();
+    }
+
+    Watches watches() {
+        return watches;
+    }
+
+    /** Publishes this server's committed writes. */
+    void committed(BatchTransaction turn) {
+        lock.lock();
+        try {
+            learnCompacted(turn.compacted());
+            if (newest < turn.before()) {
+                readOn(turn.before());
+            }
+            // a poll may already have published these rows
+            if (newest < turn.newest()) {
+                newest = turn.newest();
+                remember(turn.rows());
+                watches.publish(turn.rows(), turn.ends(), turn.newest());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void remember(List<Row> rows) {
+        last = rows.isEmpty() ? last : rows.getLast();
+    }
+
+    /**
+     * Polls for other servers' writes. On return, everything committed before the call has been seen. Concurrent callers share the next
+     * poll.
+     */
+    void lookForNews() {
+        long asked = System.nanoTime();
+        awaitTurn();
+        try {
+            if (lookedAt - asked <= 0) {
+                long began = System.nanoTime();
+                look();
+                lookedAt = began;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void awaitTurn() {
+        try {
+            if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new StoreException.TimedOut("polling the database", patience);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Busy();
+        }
+    }
+
+    private void look() {
+        record Marks(long newest, long compacted) {}
+        Marks marks = database.read(table -> new Marks(table.newest(), table.compacted()));
+        // a write must not be visible before it is durable
+        database.sync();
+        sawLess = marks.newest() < newest;
+        learnCompacted(marks.compacted());
+        readOn(marks.newest());
+    }
+
+    /** Skips compacted history that this server has not seen. Watchers that need it fail as compacted. */
+    private void learnCompacted(long upTo) {
+        boolean isBehind = newest < upTo;
+        newest = Math.max(newest, upTo);
+        compacted = Math.max(compacted, upTo);
+        if (isBehind) {
+            watches.publish(List.of(), List.of(), upTo);
+        }
+    }
+
+    private void readOn(long upTo) {
+        while (newest < upTo) {
+            long behind = newest;
+            KineTable.Changes changes = database.read(table -> table.changes(behind, upTo, ROWS_AT_A_TIME));
+            List<Integer> ends = new ArrayList<>();
+            for (int end = 1; end <= changes.rows().size(); end++) {
+                ends.add(end);
+            }
+            newest = changes.upTo();
+            remember(changes.rows());
+            watches.publish(changes.rows(), ends, newest);
+        }
+    }
+
+    /** The history that lagging watchers read from the table. */
+    private final class TableHistory implements Watches.History {
+        @Override
+        public RecentEvents.Stretch read(KeyRange range, long behind, long upTo) {
+            return readHistory(table -> stretch(table, range, behind, upTo));
+        }
+
+        @Override
+        public long compacted() {
+            return compacted;
+        }
+
+        /** @throws StoreException.Stopped when nothing is served any more */
+        @Override
+        public void refuseIfStopped() {
+            database.refuseIfStopped();
+        }
+    }
+
+    private static RecentEvents.Stretch stretch(KineTable table, KeyRange range, long behind, long upTo)
+            throws SQLException {
+        List<Event> events = new ArrayList<>();
+        long bytes = 0;
+        long at = behind;
+        while (at < upTo && bytes < MOST_BYTES_A_STRETCH) {
+            KineTable.Changes changes = table.changes(at, upTo, ROWS_AT_A_TIME);
+            for (Row row : changes.rows()) {
+                if (range.contains(row.key())) {
+                    events.add(row.toEvent());
+                    bytes += row.value().length() + row.oldBytes();
+                }
+            }
+            at = changes.upTo();
+        }
+        return new RecentEvents.Stretch(at, events);
+    }
+}

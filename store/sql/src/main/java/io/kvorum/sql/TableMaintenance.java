@@ -1,0 +1,113 @@
+package io.kvorum.sql;
+
+import io.kvorum.sql.MetadataTables.Fact;
+import io.kvorum.store.Fence;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's table maintenance, run every second on a dedicated thread: expires keys, deletes compacted rows and releases their disk
+ * space. The steps are small, so that client writes do not wait long.
+ */
+final class TableMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TableMaintenance.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int KEYS_A_STEP = 50;
+    private static final long WORRYING_LAG = 1_000_000;
+    private static final Duration WARN_EVERY = Duration.ofHours(1);
+
+    private final CompactionSweep sweep;
+    private final Writer writer;
+    private final Election election;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    /** This and the following fields are used only by the maintenance thread. */
+    private @Nullable Fence known;
+
+    private boolean isTidy = true;
+    private long expiredAt = System.nanoTime() - PAUSE.toNanos();
+    private long warnedAt = System.nanoTime() - WARN_EVERY.toNanos();
+
+    TableMaintenance(CompactionSweep sweep, Writer writer, Election election) {
+        this.sweep = sweep;
+        this.writer = writer;
+        this.election = election;
+    }
+
+    void start() {
+        Thread.ofVirtual().name("sql-upkeep").start(this::run);
+    }
+
+    private void run() {
+        try {
+            while (!closed.await((isTidy ? PAUSE : CompactionSweep.PAUSE).toMillis(), TimeUnit.MILLISECONDS)) {
+                Fence fence = election.fence();
+                isTidy = fence == null || tick(fence);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * A failed step is retried a second later.
+     *
+     * @return whether there is no work left for now
+     */
+    private boolean tick(Fence fence) {
+        try {
+            if (System.nanoTime() - expiredAt >= PAUSE.toNanos()) {
+                expiredAt = System.nanoTime();
+                expire(fence);
+            }
+            return tidy(fence);
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("database maintenance failed, retrying later");
+            return true;
+        }
+    }
+
+    private void expire(Fence fence) {
+        if (!fence.equals(known)) {
+            timeForeignRows(fence);
+            known = fence;
+        }
+        while (writer.write(turn -> turn.expire(fence, KEYS_A_STEP)) == KEYS_A_STEP) {
+            LOG.atDebug().log("more keys are due to expire");
+        }
+    }
+
+    private void timeForeignRows(Fence fence) {
+        writer.write(turn -> {
+            turn.refuseDeposed(fence);
+            long timed = turn.facts().read(Fact.TIMED);
+            if (timed < turn.newest()) {
+                turn.facts().timeForeignRows(timed, turn.newest(), turn.nowMillis());
+                turn.facts().write(Fact.TIMED, turn.newest());
+            }
+            return turn.newest();
+        });
+    }
+
+    private boolean tidy(Fence fence) {
+        long left = sweep.step(fence);
+        if (left > WORRYING_LAG && System.nanoTime() - warnedAt > WARN_EVERY.toNanos()) {
+            warnedAt = System.nanoTime();
+            LOG.atWarn()
+                    .addKeyValue("revisions", left)
+                    .log("the database still contains much compacted history; deleting it incrementally");
+        }
+        return left == 0
+                && !writer.write(
+                        turn -> turn.table().dialect().shrink(turn.table().connection()));
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}
