@@ -53,7 +53,7 @@ public final class Json {
     }
 
     /** As {@link #read(byte[], int, Class)}, but first blanks the managed fields in the array: they are the most expensive part of many objects. */
-    static <T> T readWithoutManagedFields(byte[] json, int start, Class<T> type) {
+    public static <T> T readWithoutManagedFields(byte[] json, int start, Class<T> type) {
         int list = JsonSpans.field(json, start, "metadata", "managedFields");
         int first = JsonSpans.first(json, list);
         if (first != JsonSpans.NONE) {

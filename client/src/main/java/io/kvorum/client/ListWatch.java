@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * Lists a collection and then watches it, on a virtual thread of its own, and passes on the JSON of each object undecoded. A broken
  * watch resumes where it was; the collection is listed again only if that history has expired.
  */
-final class ListWatch implements AutoCloseable {
+public final class ListWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
     private static final int PAGE = 500;
@@ -42,10 +42,10 @@ final class ListWatch implements AutoCloseable {
      *
      * @param path may have a query
      */
-    record Source(String path, String listTypes, String watchTypes) {}
+    public record Source(String path, String listTypes, String watchTypes) {}
 
     /** Called on the watch's thread. The array is valid only during the call, and the object starts at the given index. */
-    interface Sink {
+    public interface Sink {
         void listStarted();
 
         void present(byte[] json, int object);
@@ -66,14 +66,14 @@ final class ListWatch implements AutoCloseable {
     /** Null while the collection has to be listed. */
     private @Nullable String resourceVersion;
 
-    ListWatch(KubernetesClient client, Source source, Sink sink) {
+    public ListWatch(KubernetesClient client, Source source, Sink sink) {
         this.client = client;
         this.source = source;
         this.sink = sink;
         this.thread = Thread.ofVirtual().name("watch " + source.path()).unstarted(this::run);
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
@@ -218,7 +218,7 @@ final class ListWatch implements AutoCloseable {
         }
     }
 
-    static String encode(String parameter) {
+    public static String encode(String parameter) {
         return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.http.Endpoint;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;

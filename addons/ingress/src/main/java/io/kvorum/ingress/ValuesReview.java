@@ -1,9 +1,9 @@
 package io.kvorum.ingress;
 
 import io.kvorum.client.ApiResource;
-import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.event.EventRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

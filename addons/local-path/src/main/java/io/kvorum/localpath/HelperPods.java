@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

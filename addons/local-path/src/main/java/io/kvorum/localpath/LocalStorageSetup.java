@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.client.volume.VolumeAnnotations;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

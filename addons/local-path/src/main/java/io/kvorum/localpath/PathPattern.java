@@ -3,7 +3,7 @@ package io.kvorum.localpath;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
-import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.client.volume.VolumeAnnotations;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

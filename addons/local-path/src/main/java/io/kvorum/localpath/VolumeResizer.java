@@ -6,13 +6,13 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.kvorum.client.EventRecorder;
-import io.kvorum.client.Informer;
-import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Result;
-import io.kvorum.client.VolumeMatch;
+import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
+import io.kvorum.client.reconcile.Result;
+import io.kvorum.client.volume.VolumeMatch;
 import java.util.Optional;
 
 /**

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.kvorum.servicelb;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
-import io.kvorum.client.Informer;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.model.IpNetwork;
 import java.net.InetAddress;
 import java.util.List;

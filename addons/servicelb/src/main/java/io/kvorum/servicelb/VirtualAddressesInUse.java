@@ -1,8 +1,8 @@
 package io.kvorum.servicelb;
 
 import io.fabric8.kubernetes.api.model.Service;
-import io.kvorum.client.Informer;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;

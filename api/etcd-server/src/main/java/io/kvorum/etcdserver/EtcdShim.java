@@ -1,6 +1,17 @@
 package io.kvorum.etcdserver;
 
 import io.grpc.ServerServiceDefinition;
+import io.kvorum.etcdserver.backend.EtcdServerConfig;
+import io.kvorum.etcdserver.backend.LeaderMonitor;
+import io.kvorum.etcdserver.monitoring.CallMetrics;
+import io.kvorum.etcdserver.monitoring.HttpEndpoints;
+import io.kvorum.etcdserver.rpc.RequestAuthorizer;
+import io.kvorum.etcdserver.rpc.ResponseHeaders;
+import io.kvorum.etcdserver.service.StoreKvService;
+import io.kvorum.etcdserver.transport.ClientListener;
+import io.kvorum.etcdserver.transport.LazyStartProxy;
+import io.kvorum.etcdserver.watch.WatchMetrics;
+import io.kvorum.etcdserver.watch.WatchService;
 import io.kvorum.raft.MemberId;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.store.Store;

@@ -1,8 +1,12 @@
 package io.kvorum.etcdserver;
 
-import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.MemberStatus;
-import io.kvorum.engine.Watches;
+import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.engine.watch.Watches;
+import io.kvorum.etcdserver.backend.EtcdBackend;
+import io.kvorum.etcdserver.backend.EtcdServerConfig;
+import io.kvorum.etcdserver.backend.MetricsText;
+import io.kvorum.etcdserver.backend.StoreWatches;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.mvcc.Operation;

@@ -1,6 +1,6 @@
 package io.kvorum.etcdserver;
 
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.externaletcd.ExternalEtcd;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.store.Store;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs commands and returns their output. */
-final class Commands {
+public final class Commands {
     static final Path ETCD = Path.of("/usr/bin/etcd");
     static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
 
@@ -25,7 +25,7 @@ final class Commands {
     }
 
     /** Standard output and error together, then the exit code. */
-    static String run(List<String> command, Map<String, String> environment, String input, Duration limit) {
+    public static String run(List<String> command, Map<String, String> environment, String input, Duration limit) {
         try {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment().putAll(environment);

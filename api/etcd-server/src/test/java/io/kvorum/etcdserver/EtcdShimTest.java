@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.raft.MemberId;
 import io.kvorum.snapshot.DatabaseContent;
 import io.kvorum.snapshot.SnapshotFile;

@@ -1,7 +1,8 @@
 package io.kvorum.etcdserver;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.testing.SingleMemberLog;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** An etcd on a loopback port, Debian's or ours, with etcdctl in front of it. */
-abstract sealed class EtcdUnderTest implements AutoCloseable {
+public abstract sealed class EtcdUnderTest implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
 
     private final @Nullable TestKeys keys;
@@ -143,7 +144,7 @@ abstract sealed class EtcdUnderTest implements AutoCloseable {
     }
 
     /** Ours, in this process. */
-    static final class Ours extends EtcdUnderTest {
+    public static final class Ours extends EtcdUnderTest {
         private final EmbeddedStore store;
         private final EtcdServer server;
 
@@ -151,7 +152,7 @@ abstract sealed class EtcdUnderTest implements AutoCloseable {
             this(EngineConfig.in(folder), keys, Duration.ofMinutes(10));
         }
 
-        Ours(EngineConfig config, @Nullable TestKeys keys, Duration progressEvery) {
+        public Ours(EngineConfig config, @Nullable TestKeys keys, Duration progressEvery) {
             this(config, new SingleMemberLog(), keys, progressEvery);
             super.awaitStart();
         }
@@ -200,16 +201,16 @@ abstract sealed class EtcdUnderTest implements AutoCloseable {
             server.start();
         }
 
-        EmbeddedStore store() {
+        public EmbeddedStore store() {
             return store;
         }
 
-        EtcdServer server() {
+        public EtcdServer server() {
             return server;
         }
 
         @Override
-        String endpoint() {
+        public String endpoint() {
             return scheme() + "://127.0.0.1:" + server.addresses().getFirst().getPort();
         }
 

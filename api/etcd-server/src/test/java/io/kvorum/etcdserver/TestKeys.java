@@ -17,8 +17,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /** A CA with a server and a client certificate, as files and as TLS settings. */
-record TestKeys(Path ca, LeafFiles server, LeafFiles client, Tls tls) {
-    static TestKeys in(Path folder) {
+public record TestKeys(Path ca, LeafFiles server, LeafFiles client, Tls tls) {
+    public static TestKeys in(Path folder) {
         try {
             Files.createDirectories(folder);
             CertificateAuthority authority =

@@ -10,7 +10,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.raft.Proposal;
 import io.kvorum.store.testing.SingleMemberLog;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.kvorum.registry;
 
 import io.kvorum.kinds.Strategy;
+import io.kvorum.registry.request.DeleteOptions;
+import io.kvorum.registry.request.Metadata;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,8 @@ import io.kvorum.apimachinery.apply.FieldOwnership;
 import io.kvorum.apimachinery.patch.JsonEquality;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.registry.request.FieldManagement;
+import io.kvorum.registry.request.Metadata;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;

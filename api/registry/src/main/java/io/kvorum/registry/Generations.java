@@ -2,6 +2,7 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.registry.request.WriteScope;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;

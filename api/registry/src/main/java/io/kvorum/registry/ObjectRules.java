@@ -7,6 +7,9 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Defaults;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Validation;
+import io.kvorum.registry.request.Metadata;
+import io.kvorum.registry.request.WriteScope;
+import io.kvorum.registry.storage.ObjectFormat;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -1,6 +1,7 @@
 package io.kvorum.registry;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.registry.request.WriteAdmission;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

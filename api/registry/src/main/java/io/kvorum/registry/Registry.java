@@ -16,6 +16,28 @@ import io.kvorum.registry.cache.ResourceUsage;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.ValueReader;
 import io.kvorum.registry.cache.WatchCache;
+import io.kvorum.registry.quota.QuotaReconciler;
+import io.kvorum.registry.quota.ResourceQuotas;
+import io.kvorum.registry.request.DeleteOptions;
+import io.kvorum.registry.request.DeleteResult;
+import io.kvorum.registry.request.GetResult;
+import io.kvorum.registry.request.IdGenerator;
+import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.LookupResult;
+import io.kvorum.registry.request.Metadata;
+import io.kvorum.registry.request.ObjectList;
+import io.kvorum.registry.request.ObjectPath;
+import io.kvorum.registry.request.RegistryConfiguration;
+import io.kvorum.registry.request.Update;
+import io.kvorum.registry.request.WatchOptions;
+import io.kvorum.registry.request.WriteOptions;
+import io.kvorum.registry.request.WriteScope;
+import io.kvorum.registry.service.ServiceAllocator;
+import io.kvorum.registry.storage.ObjectFormat;
+import io.kvorum.registry.storage.ObjectReader;
+import io.kvorum.registry.storage.StoreFailures;
+import io.kvorum.registry.storage.StoredValue;
+import io.kvorum.registry.storage.Transactions;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
@@ -258,7 +280,7 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Returns the update of a server-side apply; write it with {@link FieldManagement.Given}. On an empty object it creates the new one.
+     * Returns the update of a server-side apply; write it with {@code FieldManagement.Given}. On an empty object it creates the new one.
      *
      * @param configuration not modified
      */

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
@@ -12,6 +12,17 @@ import io.kvorum.registry.cache.CacheBudget;
 import io.kvorum.registry.cache.ObjectWatch;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
+import io.kvorum.registry.request.DeleteOptions;
+import io.kvorum.registry.request.DeleteResult;
+import io.kvorum.registry.request.Metadata;
+import io.kvorum.registry.request.ObjectList;
+import io.kvorum.registry.request.ObjectPath;
+import io.kvorum.registry.request.RegistryConfiguration;
+import io.kvorum.registry.request.Update;
+import io.kvorum.registry.request.ValueEncryption;
+import io.kvorum.registry.request.WatchOptions;
+import io.kvorum.registry.request.WriteOptions;
+import io.kvorum.registry.request.WriteScope;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.SingleMemberLog;
 import java.nio.file.Path;
@@ -25,13 +36,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A registry on an in-memory store, with shortcuts for tests. Close it after each test. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
     static final Instant NOW = Instant.parse("2026-05-04T03:02:01Z");
     private static final Kinds KINDS = BuiltInKinds.load();
     private static final JsonMapper JSON = new JsonMapper();
 
     final Store store;
-    final Registry registry;
+    public final Registry registry;
     final ResourceType pods = type("v1", "pods");
     final ResourceType configMaps = type("v1", "configmaps");
     final ResourceType namespaces = type("v1", "namespaces");
@@ -47,7 +58,7 @@ final class Cluster implements AutoCloseable {
         this(new MemoryStore(), configuration);
     }
 
-    Cluster(Store store, RegistryConfiguration configuration) {
+    public Cluster(Store store, RegistryConfiguration configuration) {
         this.store = store;
         registry = new Registry(store, new ServedKinds(KINDS), InstantSource.fixed(NOW), new Random(42), configuration);
         registry.start();
@@ -82,7 +93,7 @@ final class Cluster implements AutoCloseable {
                 standard.seal());
     }
 
-    static RegistryConfiguration sealedBy(ValueEncryption seal) {
+    public static RegistryConfiguration sealedBy(ValueEncryption seal) {
         RegistryConfiguration standard = RegistryConfiguration.STANDARD;
         return new RegistryConfiguration(
                 standard.serviceRanges(),
@@ -93,12 +104,12 @@ final class Cluster implements AutoCloseable {
                 seal);
     }
 
-    static ResourceType type(String groupVersion, String plural) {
+    public static ResourceType type(String groupVersion, String plural) {
         return KINDS.resource(GroupVersion.parse(groupVersion).resource(plural)).orElseThrow();
     }
 
     /** JSON with single quotes. */
-    static ObjectNode json(String text) {
+    public static ObjectNode json(String text) {
         return (ObjectNode) JSON.readTree(text.replace('\'', '"'));
     }
 
@@ -107,7 +118,7 @@ final class Cluster implements AutoCloseable {
                 .formatted(name, value));
     }
 
-    static ObjectNode pod(String name) {
+    public static ObjectNode pod(String name) {
         return json("""
                 {'apiVersion':'v1','kind':'Pod','metadata':{'name':'%s'},
                  'spec':{'terminationGracePeriodSeconds':30,'containers':[{'name':'main','image':'nginx'}]}}""".formatted(name));
@@ -121,7 +132,7 @@ final class Cluster implements AutoCloseable {
                    'spec':{'containers':[{'name':'main','image':'nginx'}]}}}}""".formatted(name));
     }
 
-    ObjectNode create(ResourceType type, ObjectNode object) {
+    public ObjectNode create(ResourceType type, ObjectNode object) {
         String namespace = type.isNamespaced() ? "default" : "";
         return registry.tree(type, registry.create(type, namespace, object, WriteOptions.PLAIN));
     }
@@ -134,7 +145,7 @@ final class Cluster implements AutoCloseable {
         return registry.tree(type, registry.get(path(type, name)).object());
     }
 
-    ObjectNode update(ResourceType type, String name, Update update) {
+    public ObjectNode update(ResourceType type, String name, Update update) {
         return update(type, name, WriteScope.OBJECT, update);
     }
 

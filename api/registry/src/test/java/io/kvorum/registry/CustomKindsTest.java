@@ -12,6 +12,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.CustomResource;
 import io.kvorum.kinds.Kind;
 import io.kvorum.registry.cache.ObjectWatch;
+import io.kvorum.registry.request.ListOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,13 @@ import static io.kvorum.registry.Cluster.configMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
+import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.LookupResult;
+import io.kvorum.registry.request.RegistryConfiguration;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Revisioned;

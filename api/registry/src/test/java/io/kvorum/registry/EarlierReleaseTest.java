@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.registry.storage.ObjectFormat;
 import io.kvorum.store.Consistency;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.ObjectList;
+import io.kvorum.registry.request.WriteOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,8 @@ import static io.kvorum.registry.Cluster.configMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.registry.request.RegistryConfiguration;
 import io.kvorum.store.testing.FaultyLog;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Revision;
+import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.RegistryConfiguration;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.junit.jupiter.api.AutoClose;

@@ -9,6 +9,8 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.cache.ObjectWatch;
+import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.ObjectList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,8 @@ import io.kvorum.model.LazyTimer;
 import io.kvorum.registry.cache.ObjectWatch;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
+import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.ObjectList;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,17 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.options.SettingsHelp;
+import io.kvorum.cli.process.HeapSizeController;
+import io.kvorum.cli.process.MappedFilePages;
+import io.kvorum.cli.process.StopSignal;
 import io.kvorum.server.Agent;
-import io.kvorum.server.LocalHost;
-import io.kvorum.server.SystemdNotifier;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.config.AgentConfigReader;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.Settings;
+import io.kvorum.server.host.LocalHost;
+import io.kvorum.server.host.SystemdNotifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

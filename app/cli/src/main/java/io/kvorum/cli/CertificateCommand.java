@@ -1,5 +1,7 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.CertificateReport.Line;

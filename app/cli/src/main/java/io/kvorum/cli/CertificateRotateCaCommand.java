@@ -1,7 +1,8 @@
 package io.kvorum.cli;
 
 import io.kvorum.certificates.CaRotationClient;
-import io.kvorum.server.Logging;
+import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.server.host.Logging;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.kvorum.cli;
 
-import io.kvorum.server.Prerequisites;
+import io.kvorum.server.node.Prerequisites;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,8 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.ConfiguredDefaults;
+import io.kvorum.cli.snapshot.SnapshotArguments;
+import io.kvorum.cli.snapshot.SnapshotCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +87,7 @@ public final class Main implements Runnable {
     }
 
     /** Builds the command line with all commands. */
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         return commandLine("", "");
     }
 

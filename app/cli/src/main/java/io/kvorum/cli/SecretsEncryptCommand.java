@@ -1,7 +1,8 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.secretsencryption.SecretsEncryptionClient;
-import io.kvorum.server.Logging;
+import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;

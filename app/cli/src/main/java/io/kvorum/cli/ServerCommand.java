@@ -1,13 +1,18 @@
 package io.kvorum.cli;
 
-import io.kvorum.server.LocalHost;
+import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.options.SettingsHelp;
+import io.kvorum.cli.process.HeapSizeController;
+import io.kvorum.cli.process.MappedFilePages;
+import io.kvorum.cli.process.StopSignal;
 import io.kvorum.server.Server;
-import io.kvorum.server.ServerReset;
-import io.kvorum.server.SystemdNotifier;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
+import io.kvorum.server.host.LocalHost;
+import io.kvorum.server.host.SystemdNotifier;
+import io.kvorum.server.store.ServerReset;
 import java.io.PrintWriter;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -2,9 +2,11 @@ package io.kvorum.cli;
 
 import io.kvorum.certificates.BootstrapToken;
 import io.kvorum.certificates.TokenClient;
+import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.model.GoDuration;
 import io.kvorum.pki.ServerToken;
-import io.kvorum.server.Logging;
+import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;

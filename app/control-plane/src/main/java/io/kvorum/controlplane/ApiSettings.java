@@ -2,8 +2,8 @@ package io.kvorum.controlplane;
 
 import io.kvorum.apiserver.ApiServerConfig;
 import io.kvorum.apiserver.admission.AdmissionSettings;
-import io.kvorum.apiserver.admission.NodeTolerationDefaults;
-import io.kvorum.apiserver.admission.PodSecuritySettings;
+import io.kvorum.apiserver.admission.plugin.NodeTolerationDefaults;
+import io.kvorum.apiserver.admission.podsecurity.PodSecuritySettings;
 import io.kvorum.apiserver.audit.AuditArguments;
 import io.kvorum.apiserver.authn.external.AuthenticationArguments;
 import io.kvorum.apiserver.settings.Arguments;

@@ -11,7 +11,7 @@ import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.registry.Registry;
-import io.kvorum.registry.ValueEncryption;
+import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.store.Store;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

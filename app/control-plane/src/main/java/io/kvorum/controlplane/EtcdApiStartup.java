@@ -2,7 +2,7 @@ package io.kvorum.controlplane;
 
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.etcdserver.EtcdServer;
-import io.kvorum.etcdserver.EtcdServerConfig;
+import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
 import io.kvorum.membership.MemberIdentity;

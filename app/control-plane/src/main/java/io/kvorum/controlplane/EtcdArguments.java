@@ -1,7 +1,7 @@
 package io.kvorum.controlplane;
 
-import io.kvorum.engine.AutoCompaction;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.AutoCompaction;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.JRaftLogConfig.Timings;
 import io.kvorum.model.GoDuration;

@@ -1,6 +1,6 @@
 package io.kvorum.controlplane;
 
-import io.kvorum.apiserver.admission.NodeTolerationDefaults;
+import io.kvorum.apiserver.admission.plugin.NodeTolerationDefaults;
 import io.kvorum.controllers.manager.ControllersConfig;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.model.ShutdownStack;
 
 /** Cluster-wide work that the leader does in addition to the controllers and the scheduler. */

@@ -2,7 +2,7 @@ package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.controllers.manager.ControllerManager;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.http.Endpoint;

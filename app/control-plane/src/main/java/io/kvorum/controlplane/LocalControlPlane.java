@@ -18,7 +18,7 @@ import io.kvorum.pki.Identity;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
-import io.kvorum.registry.ValueEncryption;
+import io.kvorum.registry.request.ValueEncryption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

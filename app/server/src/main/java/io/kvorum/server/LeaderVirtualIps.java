@@ -1,7 +1,7 @@
 package io.kvorum.server;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.network.virtualip.VirtualAddresses;
 import io.kvorum.servicelb.AddressPool;

@@ -11,6 +11,7 @@ import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.ServerPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.kvorum.certificates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
 import io.kvorum.pki.CertificateAuthority;

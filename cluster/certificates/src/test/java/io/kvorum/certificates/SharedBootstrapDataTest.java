@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.store.testing.SingleMemberLog;

@@ -1,7 +1,7 @@
 package io.kvorum.certificates;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.store.testing.SingleMemberLog;

@@ -2,7 +2,7 @@ package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
-import io.kvorum.sql.Datastore;
+import io.kvorum.sql.endpoint.Datastore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

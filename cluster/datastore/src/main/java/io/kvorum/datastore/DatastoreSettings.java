@@ -1,6 +1,6 @@
 package io.kvorum.datastore;
 
-import io.kvorum.sql.DatastoreFlags;
+import io.kvorum.sql.endpoint.DatastoreFlags;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.OptionalLong;

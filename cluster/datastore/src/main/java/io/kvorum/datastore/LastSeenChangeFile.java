@@ -1,8 +1,8 @@
 package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
-import io.kvorum.sql.SeenChange;
 import io.kvorum.sql.SqlStore;
+import io.kvorum.sql.table.SeenChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.kvorum.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.model.Revision;
-import io.kvorum.sql.Datastore;
 import io.kvorum.sql.SqlSettings;
 import io.kvorum.sql.SqlStore;
+import io.kvorum.sql.endpoint.Datastore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

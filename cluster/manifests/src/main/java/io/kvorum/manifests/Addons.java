@@ -2,7 +2,7 @@ package io.kvorum.manifests;
 
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
-import io.kvorum.client.EventRecorder;
+import io.kvorum.client.event.EventRecorder;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ServerComponent;
 import java.io.IOException;

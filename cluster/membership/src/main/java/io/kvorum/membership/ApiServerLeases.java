@@ -1,7 +1,7 @@
 package io.kvorum.membership;
 
-import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;

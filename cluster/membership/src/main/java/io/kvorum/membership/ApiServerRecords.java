@@ -1,6 +1,6 @@
 package io.kvorum.membership;
 
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;

@@ -1,8 +1,8 @@
 package io.kvorum.membership;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.Informers;
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.client.informer.Informers;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.supervisor.ServerComponent;
 import java.time.InstantSource;
 import java.util.List;

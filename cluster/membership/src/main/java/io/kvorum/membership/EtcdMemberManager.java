@@ -1,7 +1,7 @@
 package io.kvorum.membership;
 
-import io.kvorum.engine.ClusterMember;
-import io.kvorum.engine.Members;
+import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.engine.member.Members;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.StoreMembers;

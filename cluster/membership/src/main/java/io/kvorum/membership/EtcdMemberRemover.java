@@ -1,7 +1,7 @@
 package io.kvorum.membership;
 
-import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.raft.MemberId;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.kvorum.membership;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.Informers;
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.supervisor.MemberEndpoints;
 import io.kvorum.supervisor.Route;

@@ -1,11 +1,11 @@
 package io.kvorum.membership;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.kvorum.client.Informer;
-import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
 import java.time.Duration;

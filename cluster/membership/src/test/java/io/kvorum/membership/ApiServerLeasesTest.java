@@ -2,9 +2,9 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.AuthCheck;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.mvcc.LeaseId;

@@ -2,9 +2,9 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Operation;

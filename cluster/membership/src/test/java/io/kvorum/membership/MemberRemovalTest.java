@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

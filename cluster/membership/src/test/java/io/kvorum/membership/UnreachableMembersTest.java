@@ -2,7 +2,7 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.raft.MemberId;
 import java.time.Duration;
 import java.time.Instant;

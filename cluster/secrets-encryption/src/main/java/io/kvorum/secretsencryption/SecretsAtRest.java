@@ -8,7 +8,7 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.registry.ValueEncryption;
+import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;

@@ -1,8 +1,8 @@
 package io.kvorum.secretsencryption;
 
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.OperatorError;
-import io.kvorum.registry.ValueEncryption;
+import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;

@@ -1,8 +1,8 @@
 package io.kvorum.secretsencryption;
 
-import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -12,7 +12,7 @@ import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.raft.MemberId;
-import io.kvorum.registry.ValueEncryption.Sealed;
+import io.kvorum.registry.request.ValueEncryption.Sealed;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.testing.SingleMemberLog;
 import java.io.IOException;

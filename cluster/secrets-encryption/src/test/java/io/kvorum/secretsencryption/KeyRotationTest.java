@@ -6,11 +6,11 @@ import static io.kvorum.secretsencryption.EncryptedCluster.written;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.registry.ValueEncryption.Sealed;
+import io.kvorum.registry.request.ValueEncryption.Sealed;
 import io.kvorum.secretsencryption.EncryptedCluster.RunningServer;
 import io.kvorum.store.StoreException;
 import java.io.IOException;

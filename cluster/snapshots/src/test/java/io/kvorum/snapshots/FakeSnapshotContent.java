@@ -5,18 +5,18 @@ import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.LeaseId;
-import io.kvorum.mvcc.RecordCodec;
-import io.kvorum.mvcc.RevisionKey;
+import io.kvorum.mvcc.storage.RecordCodec;
+import io.kvorum.mvcc.storage.RevisionKey;
 import io.kvorum.snapshot.EtcdBucket;
 import io.kvorum.snapshot.SnapshotContent;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Snapshot content built from string keys and values. Not thread-safe. */
-final class FakeSnapshotContent implements SnapshotContent {
+public final class FakeSnapshotContent implements SnapshotContent {
     private final Map<Bytes, Bytes> records = new TreeMap<>();
 
-    FakeSnapshotContent(Map<String, String> objects) {
+    public FakeSnapshotContent(Map<String, String> objects) {
         this(bytes(objects), Revision.ZERO.next());
     }
 

@@ -1,9 +1,9 @@
 package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.EventRecorder;
-import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.informer.Informers;
 import java.time.InstantSource;
 
 /** The dependencies of a controller: the API to write to, the shared informers and indexes to read from, events and the clock. */

@@ -1,10 +1,10 @@
 package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Result;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.reconcile.Result;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

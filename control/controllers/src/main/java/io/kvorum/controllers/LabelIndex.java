@@ -2,9 +2,9 @@ package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
-import io.kvorum.client.Informer;
-import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.objects.LabelSelectors;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.PodState;
-import io.kvorum.client.Result;
+import io.kvorum.client.objects.PodState;
+import io.kvorum.client.reconcile.Result;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

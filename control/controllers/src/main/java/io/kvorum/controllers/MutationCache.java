@@ -1,8 +1,8 @@
 package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.informer.Informer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
-import io.kvorum.client.Informer;
+import io.kvorum.client.informer.Informer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

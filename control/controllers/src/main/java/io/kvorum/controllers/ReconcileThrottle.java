@@ -1,8 +1,8 @@
 package io.kvorum.controllers;
 
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Reconciler;
-import io.kvorum.client.Result;
+import io.kvorum.client.reconcile.Reconciler;
+import io.kvorum.client.reconcile.Result;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

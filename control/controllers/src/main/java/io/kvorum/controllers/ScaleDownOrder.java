@@ -3,7 +3,7 @@ package io.kvorum.controllers;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

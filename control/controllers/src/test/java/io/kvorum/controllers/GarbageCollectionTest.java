@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.ObjectApi;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

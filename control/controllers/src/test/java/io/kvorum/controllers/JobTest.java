@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -20,7 +20,7 @@ import io.fabric8.kubernetes.api.model.storage.VolumeAttributesClass;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttributesClassBuilder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;

@@ -3,7 +3,7 @@ package io.kvorum.controllers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Result;
+import io.kvorum.client.reconcile.Result;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -13,7 +13,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReferenc
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
 import io.kvorum.client.ObjectApi;
-import io.kvorum.client.PodResourceClaims;
+import io.kvorum.client.objects.PodResourceClaims;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;

@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodResourceClaims;
+import io.kvorum.client.objects.PodResourceClaims;
 import io.kvorum.scheduler.devices.DeviceInventory;
 import io.kvorum.scheduler.devices.DevicePools;
 import io.kvorum.scheduler.devices.DeviceSelectors;

@@ -10,7 +10,7 @@ import io.kvorum.client.Clients;
 import io.kvorum.client.MemoryApi;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodResourceClaims;
+import io.kvorum.client.objects.PodResourceClaims;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -31,7 +31,7 @@ import io.fabric8.kubernetes.api.model.storage.CSINode;
 import io.fabric8.kubernetes.api.model.storage.CSINodeBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.Nodes;
 import io.kvorum.scheduler.state.PodInfo;

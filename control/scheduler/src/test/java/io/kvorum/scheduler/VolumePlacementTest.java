@@ -25,7 +25,7 @@ import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacityBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
 import io.kvorum.scheduler.placement.Placement;
 import io.kvorum.scheduler.state.ClusterState;

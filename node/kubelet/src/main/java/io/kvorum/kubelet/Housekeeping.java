@@ -3,7 +3,7 @@ package io.kvorum.kubelet;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.EventRecorder;
+import io.kvorum.client.event.EventRecorder;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.containerd.ImageLists;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;

@@ -1,8 +1,8 @@
 package io.kvorum.network;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.kvorum.client.EventRecorder;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.event.EventRecorder;
 import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 package io.kvorum.store;
 
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.AuthProblem;
+import io.kvorum.mvcc.auth.AuthProblem;
 import java.time.Duration;
 import java.time.Instant;
 

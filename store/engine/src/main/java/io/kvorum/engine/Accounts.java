@@ -1,10 +1,13 @@
 package io.kvorum.engine;
 
-import io.kvorum.mvcc.AuthChange;
-import io.kvorum.mvcc.AuthProblem;
-import io.kvorum.mvcc.AuthState;
-import io.kvorum.mvcc.AuthUser;
+import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.engine.request.Proposer;
+import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.mvcc.Command;
+import io.kvorum.mvcc.auth.AuthChange;
+import io.kvorum.mvcc.auth.AuthProblem;
+import io.kvorum.mvcc.auth.AuthState;
+import io.kvorum.mvcc.auth.AuthUser;
 import io.kvorum.store.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

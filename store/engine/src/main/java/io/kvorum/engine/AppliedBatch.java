@@ -1,11 +1,18 @@
 package io.kvorum.engine;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.engine.entry.Entry;
+import io.kvorum.engine.entry.EntryCodec;
+import io.kvorum.engine.entry.HeartbeatWrites;
+import io.kvorum.engine.request.ProposalResult;
+import io.kvorum.engine.request.Waiters;
+import io.kvorum.engine.state.LayeredState;
+import io.kvorum.engine.state.Replica;
 import io.kvorum.mvcc.Applied;
-import io.kvorum.mvcc.Changes;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.Outcome;
-import io.kvorum.mvcc.RecordMissing;
+import io.kvorum.mvcc.storage.Changes;
+import io.kvorum.mvcc.storage.RecordMissing;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.StateMachine.Committed;
 import java.io.UncheckedIOException;

@@ -1,5 +1,15 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.lease.LeaseExpiry;
+import io.kvorum.engine.request.AppliedIndex;
+import io.kvorum.engine.request.Quorum;
+import io.kvorum.engine.request.Quota;
+import io.kvorum.engine.request.Waiters;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.Health;
+import io.kvorum.engine.state.Replica;
+import io.kvorum.engine.watch.RevisionEvents;
+import io.kvorum.engine.watch.WatchHub;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.Lease;

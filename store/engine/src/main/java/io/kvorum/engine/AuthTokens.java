@@ -1,6 +1,6 @@
 package io.kvorum.engine;
 
-import io.kvorum.mvcc.AuthChange;
+import io.kvorum.mvcc.auth.AuthChange;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

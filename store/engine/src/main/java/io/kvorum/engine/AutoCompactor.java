@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.config.AutoCompaction;
 import io.kvorum.model.Revision;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;

@@ -1,6 +1,10 @@
 package io.kvorum.engine;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.engine.request.Waiters;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.Health;
+import io.kvorum.engine.state.Replica;
 import io.kvorum.raft.LogPosition;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,7 +68,7 @@ final class Committer implements AutoCloseable {
     /**
      * Schedules a flush after entries were applied.
      *
-     * @param hasOnlyHeartbeats see {@link HeartbeatWrites}
+     * @param hasOnlyHeartbeats see {@code HeartbeatWrites}
      */
     void changed(Replica replica, BooleanSupplier hasOnlyHeartbeats) {
         if (!isDue.get()) {

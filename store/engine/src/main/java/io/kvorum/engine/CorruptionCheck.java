@@ -1,5 +1,7 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.entry.ByteReader;
+import io.kvorum.engine.entry.ByteWriter;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;

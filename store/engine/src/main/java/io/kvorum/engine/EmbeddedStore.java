@@ -1,6 +1,31 @@
 package io.kvorum.engine;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.entry.ClusterVersion;
+import io.kvorum.engine.lease.ForwardedRenewals;
+import io.kvorum.engine.lease.LeaseExpiry;
+import io.kvorum.engine.lease.Leases;
+import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.engine.member.LearnerPromoter;
+import io.kvorum.engine.member.Members;
+import io.kvorum.engine.request.AppliedIndex;
+import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.engine.request.Proposer;
+import io.kvorum.engine.request.Quorum;
+import io.kvorum.engine.request.Quota;
+import io.kvorum.engine.request.ReadBarrierBatcher;
+import io.kvorum.engine.request.Reads;
+import io.kvorum.engine.request.TxnWrites;
+import io.kvorum.engine.request.ValueCopyLimit;
+import io.kvorum.engine.request.Waiters;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.Health;
+import io.kvorum.engine.state.Replica;
+import io.kvorum.engine.state.Scrubber;
+import io.kvorum.engine.watch.SingleWatch;
+import io.kvorum.engine.watch.WatchGroup;
+import io.kvorum.engine.watch.WatchHub;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
@@ -12,8 +37,8 @@ import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.Outcome;
-import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.mvcc.TxnRules;
+import io.kvorum.mvcc.statemachine.ReadBudget;
 import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
@@ -140,7 +165,8 @@ public final class EmbeddedStore implements Store {
     }
 
     /** Opens the store with a custom monotonic clock for leases. */
-    static EmbeddedStore open(EngineConfig config, ReplicatedLog log, InstantSource clock, LongSupplier nanoTime) {
+    public static EmbeddedStore open(
+            EngineConfig config, ReplicatedLog log, InstantSource clock, LongSupplier nanoTime) {
         return open(config, log, clock, nanoTime, new FlushThread());
     }
 
@@ -220,7 +246,7 @@ public final class EmbeddedStore implements Store {
         }
     }
 
-    List<Lease> leasesNow() {
+    public List<Lease> leasesNow() {
         return currentReplica.get().leases();
     }
 

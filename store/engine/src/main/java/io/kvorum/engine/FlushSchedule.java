@@ -5,7 +5,7 @@ interface FlushSchedule {
     /** Schedules one flush of the pending changes, on a thread that may block. Thread-safe. */
     void due(Runnable flush);
 
-    /** Like {@link #due}, for {@link HeartbeatWrites}, which may wait much longer. */
+    /** Like {@link #due}, for {@code HeartbeatWrites}, which may wait much longer. */
     default void eventually(Runnable flush) {
         due(flush);
     }

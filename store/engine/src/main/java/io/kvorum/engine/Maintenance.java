@@ -2,11 +2,17 @@ package io.kvorum.engine;
 
 import io.kvorum.backend.BackendException;
 import io.kvorum.backend.ReadView;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.engine.request.Proposer;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.LayeredState;
+import io.kvorum.engine.state.Replica;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.mvcc.Command;
-import io.kvorum.mvcc.Table;
+import io.kvorum.mvcc.storage.Table;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.ReplicatedLog;

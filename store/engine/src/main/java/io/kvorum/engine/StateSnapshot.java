@@ -1,11 +1,14 @@
 package io.kvorum.engine;
 
 import io.kvorum.backend.ReadView;
+import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.engine.state.LayeredState;
+import io.kvorum.engine.state.Layers;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Mvcc;
-import io.kvorum.mvcc.StoredState;
-import io.kvorum.mvcc.Table;
+import io.kvorum.mvcc.statemachine.Mvcc;
+import io.kvorum.mvcc.storage.StoredState;
+import io.kvorum.mvcc.storage.Table;
 import io.kvorum.raft.LogPosition;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.Replica;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;

@@ -3,13 +3,14 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
-import io.kvorum.mvcc.AuthChange;
-import io.kvorum.mvcc.AuthProblem;
-import io.kvorum.mvcc.AuthState;
-import io.kvorum.mvcc.Permission;
+import io.kvorum.mvcc.auth.AuthChange;
+import io.kvorum.mvcc.auth.AuthProblem;
+import io.kvorum.mvcc.auth.AuthState;
+import io.kvorum.mvcc.auth.Permission;
 import io.kvorum.store.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,6 +3,12 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.entry.Entry;
+import io.kvorum.engine.entry.EntryCodec;
+import io.kvorum.engine.request.ProposalResult;
+import io.kvorum.engine.request.Waiters;
+import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;

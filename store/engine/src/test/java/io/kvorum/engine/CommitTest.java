@@ -3,6 +3,7 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the store handles the outcomes that the Raft log reports. */
-class CommitTest {
+public class CommitTest {
     @TempDir
     Path folder;
 
@@ -275,7 +276,7 @@ class CommitTest {
         return TestStore.on(EngineConfig.in(folder.resolve(name)), log);
     }
 
-    static void await(BooleanSupplier condition) {
+    public static void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + StoreCalls.PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("the condition came in time").isLessThan(deadline);

@@ -2,6 +2,7 @@ package io.kvorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.Scrubber;
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.Table;
+import io.kvorum.mvcc.storage.Table;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,15 +2,16 @@ package io.kvorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
-import io.kvorum.mvcc.AuthChange;
-import io.kvorum.mvcc.AuthState;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.mvcc.Permission;
+import io.kvorum.mvcc.auth.AuthChange;
+import io.kvorum.mvcc.auth.AuthState;
+import io.kvorum.mvcc.auth.Permission;
 import io.kvorum.store.testing.StoreCalls;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,8 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.store.StoreException;

@@ -3,6 +3,7 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.files.Directories;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;

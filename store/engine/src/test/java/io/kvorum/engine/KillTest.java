@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.KillConformance;
 import java.nio.file.Path;

@@ -3,10 +3,12 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.files.Directories;
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.AuthChange;
-import io.kvorum.mvcc.Permission;
+import io.kvorum.mvcc.auth.AuthChange;
+import io.kvorum.mvcc.auth.Permission;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

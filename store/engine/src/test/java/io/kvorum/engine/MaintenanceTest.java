@@ -3,6 +3,9 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.engine.config.AutoCompaction;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.state.Replica;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.store.StoreException;

@@ -18,7 +18,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** A log that the test controls, on the test's thread where possible. It commits only on request, unless it is eager. */
-final class SimulatedLog implements ReplicatedLog {
+public final class SimulatedLog implements ReplicatedLog {
     private static final MemberId SELF = new MemberId(0xabc);
 
     private final Random random;
@@ -32,7 +32,7 @@ final class SimulatedLog implements ReplicatedLog {
     private int barriers;
     private long promised;
 
-    SimulatedLog(long seed) {
+    public SimulatedLog(long seed) {
         random = new Random(seed);
     }
 
@@ -70,7 +70,7 @@ final class SimulatedLog implements ReplicatedLog {
         promised = more;
     }
 
-    synchronized List<StateMachine.Committed> entries() {
+    public synchronized List<StateMachine.Committed> entries() {
         return List.copyOf(entries);
     }
 
@@ -102,7 +102,7 @@ final class SimulatedLog implements ReplicatedLog {
         refusal = with;
     }
 
-    synchronized void loseQuorum() {
+    public synchronized void loseQuorum() {
         hasQuorum = false;
         machine.leadershipChanged(leadership());
     }

@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.testing.SingleMemberLog;
 import io.kvorum.store.testing.StoreCalls;
@@ -7,7 +8,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 
 /** A store in a temporary directory, with shorthand methods for tests. */
-final class TestStore implements StoreCalls, AutoCloseable {
+public final class TestStore implements StoreCalls, AutoCloseable {
     private final EngineConfig config;
     private EmbeddedStore store;
 
@@ -16,15 +17,15 @@ final class TestStore implements StoreCalls, AutoCloseable {
         this.store = store;
     }
 
-    static TestStore in(Path folder) {
+    public static TestStore in(Path folder) {
         return with(EngineConfig.in(folder));
     }
 
-    static TestStore with(EngineConfig config) {
+    public static TestStore with(EngineConfig config) {
         return on(config, new SingleMemberLog());
     }
 
-    static TestStore on(EngineConfig config, ReplicatedLog log) {
+    public static TestStore on(EngineConfig config, ReplicatedLog log) {
         return new TestStore(config, EmbeddedStore.open(config, log, InstantSource.system()));
     }
 

@@ -16,7 +16,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.ReadBudget;
+import io.kvorum.mvcc.statemachine.ReadBudget;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

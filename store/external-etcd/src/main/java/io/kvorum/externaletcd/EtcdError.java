@@ -2,8 +2,8 @@ package io.kvorum.externaletcd;
 
 import io.grpc.Status;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.AuthProblem;
-import io.kvorum.mvcc.ReadBudget;
+import io.kvorum.mvcc.auth.AuthProblem;
+import io.kvorum.mvcc.statemachine.ReadBudget;
 import io.kvorum.store.StoreException;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,8 +2,8 @@ package io.kvorum.externaletcd;
 
 import io.etcd.jetcd.api.WatchResponse;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.AuthProblem;
 import io.kvorum.mvcc.Event;
+import io.kvorum.mvcc.auth.AuthProblem;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
 import io.kvorum.store.WatchRequest;

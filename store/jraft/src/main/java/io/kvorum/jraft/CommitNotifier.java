@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
+import io.kvorum.jraft.storage.LogFiles;
+import io.kvorum.jraft.time.Debouncer;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.raft.Leadership;

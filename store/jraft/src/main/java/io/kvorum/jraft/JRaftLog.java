@@ -1,5 +1,7 @@
 package io.kvorum.jraft;
 
+import io.kvorum.jraft.storage.LogUnusable;
+import io.kvorum.jraft.time.Deadline;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;

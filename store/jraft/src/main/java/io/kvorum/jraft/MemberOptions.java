@@ -3,6 +3,7 @@ package io.kvorum.jraft;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.kvorum.jraft.time.GcPauses;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.raft.Member;

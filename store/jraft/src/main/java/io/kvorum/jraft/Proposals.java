@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvorum.jraft.storage.DiskSpaceGuard;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.RequestFailed;
 import io.kvorum.jraft.wire.proto.ForwardRequest;

@@ -3,6 +3,7 @@ package io.kvorum.jraft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import io.kvorum.jraft.time.Deadline;
 import io.kvorum.model.LazyTimer;
 import io.kvorum.raft.LogUnavailable;
 import java.util.concurrent.CompletableFuture;

@@ -12,6 +12,9 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.kvorum.files.Directories;
+import io.kvorum.jraft.storage.LogEntryCodec;
+import io.kvorum.jraft.storage.LogUnusable;
+import io.kvorum.jraft.storage.MembershipHistory;
 import io.kvorum.jraft.transfer.StateFiles;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.model.Bytes;
@@ -210,7 +213,7 @@ final class StateMachineDriver extends StateMachineAdapter {
     }
 
     /**
-     * Saves only a mark; see {@link SnapshotDirectory}. JRaft truncates the log before a mark, so the mark is written only after the state
+     * Saves only a mark; see {@code SnapshotDirectory}. JRaft truncates the log before a mark, so the mark is written only after the state
      * machine has persisted those entries. Applying continues in the meantime.
      */
     @Override

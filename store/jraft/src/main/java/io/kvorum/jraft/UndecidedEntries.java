@@ -1,5 +1,6 @@
 package io.kvorum.jraft;
 
+import io.kvorum.jraft.time.Deadline;
 import io.kvorum.raft.LogUnavailable;
 import java.time.Duration;
 import java.util.ArrayList;

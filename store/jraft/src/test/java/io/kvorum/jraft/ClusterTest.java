@@ -3,6 +3,7 @@ package io.kvorum.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.jraft.storage.RestoredLog;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.LogUnavailable;

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.assertj.core.api.Assertions;
 
 /** Waits for a condition, with a deadline. */
-final class Eventually {
+public final class Eventually {
     private Eventually() {}
 
     static void until(String what, Duration deadline, BooleanSupplier condition) {
@@ -19,7 +19,7 @@ final class Eventually {
         }
     }
 
-    static void until(String what, BooleanSupplier condition) {
+    public static void until(String what, BooleanSupplier condition) {
         until(what, Duration.ofSeconds(20), condition);
     }
 }

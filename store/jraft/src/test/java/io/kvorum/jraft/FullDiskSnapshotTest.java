@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.jraft.log.LogSizes;
 import io.kvorum.jraft.log.SegmentedLog;
+import io.kvorum.jraft.storage.DiskSpaceGuard;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.raft.Member;
 import java.io.IOException;

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * A state machine whose state is the list of all entries, in a file that survives SIGKILL. New entries are written only when the log
  * requests it.
  */
-final class JournalStateMachine implements StateMachine {
+public final class JournalStateMachine implements StateMachine {
     private final Path file;
     private final List<String> entries = new ArrayList<>();
     private final Set<String> known = new HashSet<>();
@@ -37,7 +37,7 @@ final class JournalStateMachine implements StateMachine {
     private DataOutputStream out;
     final List<Leadership> leaderships = new CopyOnWriteArrayList<>();
     final List<Integer> batches = new CopyOnWriteArrayList<>();
-    final List<String> failures = new CopyOnWriteArrayList<>();
+    public final List<String> failures = new CopyOnWriteArrayList<>();
     volatile List<Member> members = List.of();
     volatile boolean loaded;
     volatile Runnable beforeCopy = () -> {};
@@ -100,7 +100,7 @@ final class JournalStateMachine implements StateMachine {
                 new java.io.BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.APPEND), 1 << 16));
     }
 
-    synchronized List<String> entries() {
+    public synchronized List<String> entries() {
         return List.copyOf(entries);
     }
 

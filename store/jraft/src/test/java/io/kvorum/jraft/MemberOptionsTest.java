@@ -2,6 +2,7 @@ package io.kvorum.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.jraft.time.GcPauses;
 import io.kvorum.jraft.wire.AddressBook;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.jraft.wire.PeerSecurity;

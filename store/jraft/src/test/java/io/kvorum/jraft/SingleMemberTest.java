@@ -3,6 +3,7 @@ package io.kvorum.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.LogUnavailable;

@@ -34,13 +34,13 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A test CA and the member certificates that it issues. */
-final class TestKeys {
+public final class TestKeys {
     private static final char[] PASSWORD = "test".toCharArray();
 
     private final KeyPair keys;
     private final X509Certificate certificate;
 
-    TestKeys(String name) {
+    public TestKeys(String name) {
         try {
             keys = pair();
             var subject = new X500Name("CN=" + name);
@@ -97,7 +97,7 @@ final class TestKeys {
         }
     }
 
-    PeerSecurity of(MemberId id) {
+    public PeerSecurity of(MemberId id) {
         return security(memberStore(id));
     }
 

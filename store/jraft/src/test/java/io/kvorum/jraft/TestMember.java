@@ -12,14 +12,14 @@ import java.time.Duration;
 import java.util.List;
 
 /** An in-process member under test, with its state machine. */
-final class TestMember implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(10);
+public final class TestMember implements AutoCloseable {
+    public static final Duration SOON = Duration.ofSeconds(10);
 
-    final MemberId id;
+    public final MemberId id;
     final InetSocketAddress address;
-    final Path folder;
-    final JournalStateMachine machine;
-    final JRaftLog log;
+    public final Path folder;
+    public final JournalStateMachine machine;
+    public final JRaftLog log;
 
     private TestMember(JRaftLogConfig config) {
         this.id = config.self();
@@ -29,13 +29,13 @@ final class TestMember implements AutoCloseable {
         this.log = JRaftLog.open(config);
     }
 
-    static TestMember start(JRaftLogConfig config) {
+    public static TestMember start(JRaftLogConfig config) {
         var member = new TestMember(config);
         member.log.start(member.machine);
         return member;
     }
 
-    static JRaftLogConfig config(Path folder, Member self, List<Member> initial, PeerSecurity security) {
+    public static JRaftLogConfig config(Path folder, Member self, List<Member> initial, PeerSecurity security) {
         return new JRaftLogConfig(
                 folder.resolve("raft"),
                 self.id(),
@@ -76,7 +76,7 @@ final class TestMember implements AutoCloseable {
     }
 
     /** The same member at another address. */
-    static JRaftLogConfig movedTo(InetSocketAddress address, JRaftLogConfig c) {
+    public static JRaftLogConfig movedTo(InetSocketAddress address, JRaftLogConfig c) {
         return new JRaftLogConfig(
                 c.folder(),
                 c.self(),
@@ -89,11 +89,11 @@ final class TestMember implements AutoCloseable {
                 c.limits());
     }
 
-    static Member voter(long id) {
+    public static Member voter(long id) {
         return new Member(new MemberId(id), freeAddress(), false);
     }
 
-    static InetSocketAddress freeAddress() {
+    public static InetSocketAddress freeAddress() {
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
         } catch (IOException e) {
@@ -101,25 +101,25 @@ final class TestMember implements AutoCloseable {
         }
     }
 
-    Member asLearner() {
+    public Member asLearner() {
         return new Member(id, address, true);
     }
 
-    boolean leads() {
+    public boolean leads() {
         return log.leadership().isSelf();
     }
 
-    void awaitLead() {
+    public void awaitLead() {
         Eventually.until("member " + id + " leads", this::leads);
     }
 
     /** Proposes and waits until this member applied it. */
-    void write(String entry) {
+    public void write(String entry) {
         Eventually.until("'" + entry + "' is written by " + id, () -> isWritten(entry));
     }
 
     /** Proposes the entry once. Returns false if it was rejected, for example by a former leader. */
-    boolean isWritten(String entry) {
+    public boolean isWritten(String entry) {
         var proposal = new TestProposal(entry);
         log.propose(proposal);
         Eventually.until(
@@ -133,7 +133,7 @@ final class TestMember implements AutoCloseable {
         return machine.entries().stream().distinct().toList();
     }
 
-    void awaitEntry(String entry) {
+    public void awaitEntry(String entry) {
         Eventually.until("member " + id + " has '" + entry + "'", () -> machine.contains(entry));
     }
 

@@ -5,8 +5,8 @@ import io.kvorum.raft.Proposal;
 import java.util.concurrent.CompletableFuture;
 
 /** A proposal that records its rejection. */
-record TestProposal(Bytes entry, CompletableFuture<Refusal> refusal) implements Proposal {
-    TestProposal(String text) {
+public record TestProposal(Bytes entry, CompletableFuture<Refusal> refusal) implements Proposal {
+    public TestProposal(String text) {
         this(Bytes.utf8(text), new CompletableFuture<>());
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.jraft.time.Deadline;
 import io.kvorum.raft.LogUnavailable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,8 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.mvcc.wire.WireWriter;
 import java.util.List;
 
 /** An etcd alarm: a problem of one member that restricts the whole cluster until an operator disarms it. */
@@ -17,14 +19,14 @@ public record Alarm(long member, Kind kind) {
     }
 
     /** The protobuf message {@code AlarmMember}, as etcd's file has it as a key. */
-    Bytes encode() {
+    public Bytes encode() {
         WireWriter out = new WireWriter(16);
         out.number(MEMBER, member);
         out.number(KIND, KINDS.indexOf(kind));
         return out.toBytes();
     }
 
-    static Alarm decode(Bytes bytes) {
+    public static Alarm decode(Bytes bytes) {
         long member = 0;
         Kind kind = Kind.NONE;
         WireReader in = new WireReader(bytes);

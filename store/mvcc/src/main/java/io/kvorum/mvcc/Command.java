@@ -1,6 +1,7 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Revision;
+import io.kvorum.mvcc.auth.AuthChange;
 
 /** A command for the state machine. Replicas that apply the same commands reach the same state. */
 public sealed interface Command {

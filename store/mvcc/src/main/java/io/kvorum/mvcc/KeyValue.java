@@ -12,7 +12,7 @@ import io.kvorum.model.Revision;
  * @param version the number of changes since the creation; 1 for a new key, 0 for a deletion
  */
 public record KeyValue(Key key, Bytes value, Revision created, Revision modified, long version, LeaseId lease) {
-    KeyValue withoutValue() {
+    public KeyValue withoutValue() {
         return new KeyValue(key, Bytes.EMPTY, created, modified, version, lease);
     }
 }

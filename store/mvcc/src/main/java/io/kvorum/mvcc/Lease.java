@@ -1,6 +1,8 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.mvcc.wire.WireWriter;
 import java.nio.ByteBuffer;
 
 /**
@@ -20,11 +22,11 @@ public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long ren
         this(id, ttlSeconds, remainingSeconds, 0);
     }
 
-    Lease checkpointed(long nowRemainingSeconds) {
+    public Lease checkpointed(long nowRemainingSeconds) {
         return new Lease(id, ttlSeconds, nowRemainingSeconds, nowRemainingSeconds == 0 ? renewals + 1 : renewals);
     }
 
-    /** The lease's key in {@link Table#LEASES}. */
+    /** The lease's key in {@code Table.LEASES}. */
     public static Bytes keyOf(LeaseId id) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id.value()).array());
     }
@@ -39,7 +41,7 @@ public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long ren
         return out.toBytes();
     }
 
-    static Lease decode(Bytes bytes) {
+    public static Lease decode(Bytes bytes) {
         long id = 0;
         long ttl = 0;
         long remaining = 0;

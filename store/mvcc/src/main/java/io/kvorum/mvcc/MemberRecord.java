@@ -1,6 +1,8 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.mvcc.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +30,7 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
     }
 
     /** This record, with unset fields taken from an earlier one. */
-    MemberRecord over(MemberRecord before) {
+    public MemberRecord over(MemberRecord before) {
         boolean isNamed = !name.isEmpty();
         return new MemberRecord(
                 id,
@@ -38,7 +40,7 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
                 isVoteDue || before.isVoteDue);
     }
 
-    static Bytes keyOf(long id) {
+    public static Bytes keyOf(long id) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
     }
 

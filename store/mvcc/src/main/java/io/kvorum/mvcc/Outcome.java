@@ -1,12 +1,13 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Revision;
+import io.kvorum.mvcc.auth.AuthProblem;
 
 /** The outcome of a command. */
 public sealed interface Outcome {
     record Transacted(OperationResult.OfTxn answer) implements Outcome {}
 
-    /** The transaction was applied, but what it read exceeds the {@link ReadBudget}. */
+    /** The transaction was applied, but what it read exceeds the {@code ReadBudget}. */
     record ResponseTooLarge() implements Outcome {}
 
     record Compacted() implements Outcome {}

@@ -12,7 +12,7 @@ public enum EtcdBucket {
     AUTH_USERS("authUsers"),
     /** {@code clusterVersion}. */
     CLUSTER("cluster"),
-    /** One record per change: {@link io.kvorum.mvcc.RevisionKey} to {@code mvccpb.KeyValue}. */
+    /** One record per change: {@link io.kvorum.mvcc.storage.RevisionKey} to {@code mvccpb.KeyValue}. */
     KEY("key"),
     /** One record per lease: its id as 8 bytes to {@code leasepb.Lease}. */
     LEASE("lease"),

@@ -2,7 +2,7 @@ package io.kvorum.snapshot;
 
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.RevisionKey;
+import io.kvorum.mvcc.storage.RevisionKey;
 import java.util.Optional;
 
 /** Validates an encoded revision before it is parsed. Stateless. */

@@ -2,8 +2,8 @@ package io.kvorum.snapshot;
 
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.KeyValue;
-import io.kvorum.mvcc.RecordCodec;
-import io.kvorum.mvcc.RevisionKey;
+import io.kvorum.mvcc.storage.RecordCodec;
+import io.kvorum.mvcc.storage.RevisionKey;
 import io.kvorum.snapshot.bbolt.Cursor;
 import io.kvorum.snapshot.bbolt.DatabaseFile;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;

@@ -2,7 +2,7 @@ package io.kvorum.snapshot;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.RevisionKey;
+import io.kvorum.mvcc.storage.RevisionKey;
 import io.kvorum.snapshot.bbolt.DatabaseWriter;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import java.io.IOException;

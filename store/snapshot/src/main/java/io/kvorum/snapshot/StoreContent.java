@@ -1,10 +1,10 @@
 package io.kvorum.snapshot;
 
-import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.StateSnapshot;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.NameKey;
-import io.kvorum.mvcc.Table;
+import io.kvorum.mvcc.storage.NameKey;
+import io.kvorum.mvcc.storage.Table;
 import io.kvorum.raft.LogPosition;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.kvorum.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.Bytes;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.SingleMemberLog;

@@ -3,7 +3,7 @@ package io.kvorum.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.snapshot.restore.StoreCopy;

@@ -2,6 +2,10 @@ package io.kvorum.sql;
 
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Event;
+import io.kvorum.sql.table.KineTable;
+import io.kvorum.sql.table.ReaderPool;
+import io.kvorum.sql.table.Row;
+import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;

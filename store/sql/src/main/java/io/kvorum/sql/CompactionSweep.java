@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.table.CompactedRows;
 import io.kvorum.store.Fence;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

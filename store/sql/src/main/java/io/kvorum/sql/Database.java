@@ -1,5 +1,7 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.table.ReaderPool;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.sql.SQLException;

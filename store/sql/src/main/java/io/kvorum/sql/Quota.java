@@ -1,6 +1,8 @@
 package io.kvorum.sql;
 
-import io.kvorum.sql.MetadataTables.Fact;
+import io.kvorum.sql.table.KineTable;
+import io.kvorum.sql.table.MetadataTables.Fact;
+import io.kvorum.sql.table.Row;
 import io.kvorum.store.StoreException;
 import java.sql.SQLException;
 import java.util.List;

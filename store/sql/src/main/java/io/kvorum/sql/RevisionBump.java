@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.table.SeenChange;
 import java.sql.SQLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

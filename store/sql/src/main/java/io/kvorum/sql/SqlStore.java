@@ -6,8 +6,16 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
-import io.kvorum.mvcc.ReadBudget;
-import io.kvorum.sql.MetadataTables.Fact;
+import io.kvorum.mvcc.statemachine.ReadBudget;
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.dialect.MySqlDialect;
+import io.kvorum.sql.dialect.PostgresDialect;
+import io.kvorum.sql.dialect.SqliteDialect;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.table.KineTable;
+import io.kvorum.sql.table.MetadataTables;
+import io.kvorum.sql.table.MetadataTables.Fact;
+import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.LeadershipListeners;
@@ -30,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   writes: callers -> {@link Writer} (one thread, one transaction for all queued writes) -> {@link ChangeFeed} -> watchers
- *   reads:  callers -> {@link ReaderPool} (a few connections)
+ *   reads:  callers -> {@code ReaderPool} (a few connections)
  *   other servers' writes: {@link ChangeTail} -> {@link ChangeFeed} -> watchers
  * </pre>
  */

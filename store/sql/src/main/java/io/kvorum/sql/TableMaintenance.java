@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-import io.kvorum.sql.MetadataTables.Fact;
+import io.kvorum.sql.table.MetadataTables.Fact;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.kvorum.sql;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Event;
+import io.kvorum.sql.table.Row;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
 import io.kvorum.store.WatchRequest;

@@ -1,6 +1,9 @@
 package io.kvorum.sql;
 
 import io.kvorum.model.Key;
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.table.KineTable;
+import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.sql.dialect.SqliteDialect;
+import io.kvorum.sql.table.KineTable;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchRequest;
 import io.kvorum.store.WatchStream;

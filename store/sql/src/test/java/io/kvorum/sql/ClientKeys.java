@@ -5,6 +5,7 @@ import io.kvorum.pki.Identity;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.Pem;
+import io.kvorum.sql.endpoint.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

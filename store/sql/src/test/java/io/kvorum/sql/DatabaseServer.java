@@ -1,5 +1,7 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.endpoint.Datastore;
+
 /** A database server that a test starts, kills and restarts. */
 interface DatabaseServer extends AutoCloseable {
     /** Returns when the server responds. */

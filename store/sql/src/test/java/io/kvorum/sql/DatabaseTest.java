@@ -3,6 +3,7 @@ package io.kvorum.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.sql.dialect.SqliteDialect;
 import io.kvorum.store.StoreException;
 import java.nio.file.Path;
 import java.sql.SQLException;

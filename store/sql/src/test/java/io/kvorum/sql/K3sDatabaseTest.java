@@ -9,6 +9,9 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.sql.dialect.SqliteDialect;
+import io.kvorum.sql.dialect.SqliteSequence;
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
@@ -165,7 +168,7 @@ class K3sDatabaseTest implements StoreCalls {
     void fileWithoutDiskSpaceForACopyIsServedUnconverted() throws Exception {
         SqliteDialect onFullDisk = new SqliteDialect(datastore.file()) {
             @Override
-            long roomBytes() {
+            public long roomBytes() {
                 return 0;
             }
         };

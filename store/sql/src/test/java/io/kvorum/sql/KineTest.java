@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.model.Revision;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.WatchStream;
 import io.kvorum.store.testing.StoreCalls;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.dialect.Dialect;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -3,6 +3,10 @@ package io.kvorum.sql;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.pki.LeafFiles;
+import io.kvorum.sql.dialect.MySqlDialect;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.Endpoint;
+import io.kvorum.sql.endpoint.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
+import io.kvorum.sql.dialect.MySqlDialect;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.Endpoint;
+import io.kvorum.sql.endpoint.TlsFiles;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.StoreCalls;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Store;
 import java.time.InstantSource;
 import java.util.Objects;

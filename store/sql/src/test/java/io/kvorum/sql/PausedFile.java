@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.dialect.SqliteDialect;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.concurrent.Semaphore;

@@ -3,6 +3,9 @@ package io.kvorum.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.Endpoint;
+import io.kvorum.sql.endpoint.TlsFiles;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;

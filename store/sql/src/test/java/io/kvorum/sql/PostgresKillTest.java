@@ -1,5 +1,8 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.Endpoint;
+import io.kvorum.sql.endpoint.TlsFiles;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.KillConformance;
 import java.io.IOException;

@@ -3,6 +3,9 @@ package io.kvorum.sql;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.pki.LeafFiles;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.Endpoint;
+import io.kvorum.sql.endpoint.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

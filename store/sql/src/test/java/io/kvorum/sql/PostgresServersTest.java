@@ -3,6 +3,10 @@ package io.kvorum.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.dialect.PostgresDialect;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.TlsFiles;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.StoreCalls;
 import java.nio.file.Path;

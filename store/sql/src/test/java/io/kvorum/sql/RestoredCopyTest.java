@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.Revision;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.testing.StoreCalls;
 import java.nio.file.Files;

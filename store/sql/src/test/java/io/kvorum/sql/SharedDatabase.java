@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.Revision;
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.dialect.MySqlDialect;
+import io.kvorum.sql.dialect.PostgresDialect;
+import io.kvorum.sql.dialect.SqliteDialect;
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;

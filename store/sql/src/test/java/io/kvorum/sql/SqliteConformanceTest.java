@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.StoreConformance;
 import io.kvorum.store.testing.WatchConformance;

@@ -7,6 +7,8 @@ import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.sql.dialect.SqliteDialect;
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;

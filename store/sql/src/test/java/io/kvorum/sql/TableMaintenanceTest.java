@@ -8,6 +8,7 @@ import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;

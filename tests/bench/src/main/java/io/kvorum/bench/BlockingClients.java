@@ -1,5 +1,9 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.Latencies;
+import io.kvorum.bench.measure.ProcessStats;
+import io.kvorum.bench.measure.Waits;
+import io.kvorum.bench.measure.Window;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

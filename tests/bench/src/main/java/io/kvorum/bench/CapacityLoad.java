@@ -1,5 +1,6 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.Waits;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;

@@ -1,5 +1,7 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.Waits;
+import io.kvorum.bench.measure.Window;
 import io.kvorum.model.Revision;
 import io.kvorum.sql.SqlStore;
 import java.time.Duration;

@@ -1,13 +1,14 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.BenchmarkEnvironment;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.sql.Datastore;
-import io.kvorum.sql.DatastoreFlags;
 import io.kvorum.sql.SqlSettings;
 import io.kvorum.sql.SqlStore;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.DatastoreFlags;
 import io.kvorum.store.Consistency;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,16 +1,17 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.BenchmarkEnvironment;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.files.Directories;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import io.kvorum.sql.Datastore;
 import io.kvorum.sql.SqlSettings;
 import io.kvorum.sql.SqlStore;
+import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,5 +1,25 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.cluster.Certificates;
+import io.kvorum.bench.cluster.Cluster;
+import io.kvorum.bench.cluster.CpuQuota;
+import io.kvorum.bench.cluster.MemberChannels;
+import io.kvorum.bench.cluster.MemberLocation;
+import io.kvorum.bench.cluster.SystemUnderTest;
+import io.kvorum.bench.comparison.AotTraining;
+import io.kvorum.bench.comparison.ClusterPair;
+import io.kvorum.bench.comparison.ColdStart;
+import io.kvorum.bench.comparison.ColdStartReport;
+import io.kvorum.bench.comparison.FailOver;
+import io.kvorum.bench.comparison.IdleUsage;
+import io.kvorum.bench.comparison.JsonReport;
+import io.kvorum.bench.comparison.Report;
+import io.kvorum.bench.comparison.Results;
+import io.kvorum.bench.comparison.Settings;
+import io.kvorum.bench.comparison.SustainedLoad;
+import io.kvorum.bench.load.Scenario;
+import io.kvorum.bench.measure.BenchmarkEnvironment;
+import io.kvorum.bench.measure.Waits;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.ProcessStats;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

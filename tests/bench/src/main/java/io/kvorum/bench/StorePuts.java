@@ -1,5 +1,7 @@
 package io.kvorum.bench;
 
+import io.kvorum.bench.measure.Latencies;
+import io.kvorum.bench.measure.ProcessStats;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.mvcc.Operation;

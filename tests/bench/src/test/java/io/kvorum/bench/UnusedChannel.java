@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 
 /** A channel that is never used. */
-final class UnusedChannel extends ManagedChannel {
+public final class UnusedChannel extends ManagedChannel {
     @Override
     public ManagedChannel shutdown() {
         return this;

@@ -1,12 +1,12 @@
 package io.kvorum.member;
 
 import io.kvorum.backend.BackendException;
-import io.kvorum.jraft.LogUnusable;
 import io.kvorum.jraft.log.LogCorrupt;
+import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
-import io.kvorum.server.C2CompilerPriority;
-import io.kvorum.server.Logging;
+import io.kvorum.server.host.C2CompilerPriority;
+import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;

@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.raft.ReplicatedLog;
 import java.time.InstantSource;
 import java.util.function.Consumer;

@@ -1,5 +1,7 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.entry.Entry;
+import io.kvorum.engine.entry.EntryCodec;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.Command;
 import java.time.Instant;

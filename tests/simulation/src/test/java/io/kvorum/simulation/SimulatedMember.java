@@ -1,8 +1,8 @@
 package io.kvorum.simulation;
 
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
 import io.kvorum.engine.FrozenClock;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;

@@ -1,6 +1,16 @@
 package io.kvorum.torture;
 
-import io.kvorum.torture.FaultInjector.Parts;
+import io.kvorum.torture.client.Clients;
+import io.kvorum.torture.client.LeaseHolder;
+import io.kvorum.torture.client.RecordingClient;
+import io.kvorum.torture.client.WatchClient;
+import io.kvorum.torture.fault.FaultInjector;
+import io.kvorum.torture.fault.FaultInjector.Parts;
+import io.kvorum.torture.fault.FaultSchedule;
+import io.kvorum.torture.fault.Recovery;
+import io.kvorum.torture.history.Operation;
+import io.kvorum.torture.history.OperationLog;
+import io.kvorum.torture.history.RunStatistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,10 @@
 package io.kvorum.torture;
 
-import io.kvorum.torture.FaultInjector.Parts;
+import io.kvorum.torture.client.BulkWrites;
+import io.kvorum.torture.cluster.MemberSlot;
+import io.kvorum.torture.cluster.MemberSlots;
+import io.kvorum.torture.fault.FaultInjector.Parts;
+import io.kvorum.torture.fault.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,17 @@
 package io.kvorum.torture;
 
-import io.kvorum.server.Logging;
-import io.kvorum.torture.FaultInjector.Parts;
+import io.kvorum.server.host.Logging;
+import io.kvorum.torture.cluster.JavaCommand;
+import io.kvorum.torture.cluster.LabTestbed;
+import io.kvorum.torture.cluster.LoopbackTestbed;
+import io.kvorum.torture.cluster.MemberSlot;
+import io.kvorum.torture.cluster.MemberSlots;
+import io.kvorum.torture.cluster.Membership;
+import io.kvorum.torture.cluster.Testbed;
+import io.kvorum.torture.fault.FaultInjector.Parts;
+import io.kvorum.torture.fault.Recovery;
+import io.kvorum.torture.history.RunStatistics;
+import io.kvorum.torture.history.Violations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,11 @@ package io.kvorum.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvorum.torture.FaultInjector.Parts;
+import io.kvorum.torture.cluster.MemberSlot;
+import io.kvorum.torture.cluster.MemberSlots;
+import io.kvorum.torture.fault.FaultInjector;
+import io.kvorum.torture.fault.FaultInjector.Parts;
+import io.kvorum.torture.fault.Recovery;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apiserver.admission.plugin.NodeTolerationDefaults;
+import io.kvorum.apiserver.admission.podsecurity.PodSecuritySettings;
+
 /**
  * Settings of the built-in admission plugins.
  *

@@ -17,7 +17,7 @@ import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.registry.Registry;
-import io.kvorum.registry.Update;
+import io.kvorum.registry.request.Update;
 import java.io.IOException;
 import java.util.List;
 import tools.jackson.databind.JsonNode;

@@ -1,11 +1,11 @@
 package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apiserver.admission.AdmissionContext;
-import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
+import io.kvorum.apiserver.admission.request.AdmissionContext;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest.Operation;
 import io.kvorum.apiserver.memory.RequestCosts;
-import io.kvorum.registry.WriteAdmission;
+import io.kvorum.registry.request.WriteAdmission;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;

@@ -14,7 +14,7 @@ import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apiserver.memory.RequestCosts;
 import io.kvorum.apiserver.memory.RequestMemory;
 import io.kvorum.http.BodyTooLarge;
-import io.kvorum.registry.DeleteOptions;
+import io.kvorum.registry.request.DeleteOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

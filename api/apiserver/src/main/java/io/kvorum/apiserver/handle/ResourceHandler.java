@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apiserver.admission.Admission;
+import io.kvorum.apiserver.admission.request.Admission;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.memory.Reservations;
 import io.kvorum.apiserver.routing.Route;

@@ -1,8 +1,8 @@
 package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apiserver.admission.Admission;
-import io.kvorum.apiserver.admission.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.Admission;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.AllowedForTests;
 import io.kvorum.apiserver.http.RequestInfo;
@@ -12,7 +12,7 @@ import io.kvorum.apiserver.memory.ServerMemory;
 import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.routing.RoutingTable;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
@@ -20,7 +20,7 @@ import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
 import io.kvorum.registry.Registry;
-import io.kvorum.registry.RegistryConfiguration;
+import io.kvorum.registry.request.RegistryConfiguration;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.SingleMemberLog;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -2,7 +2,7 @@ package io.kvorum.apiserver.handle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.apiserver.admission.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.apiserver.handle.Api.Answer;
 import io.kvorum.http.LocalCall;
 import java.io.BufferedReader;

@@ -1,5 +1,6 @@
 package io.kvorum.crictl.command;
 
+import io.kvorum.crictl.command.base.Subcommand;
 import io.kvorum.crictl.session.Failure;
 import io.kvorum.crictl.session.Session;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ final class CompletionCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         CommandLine all = CommandTree.everything(session);
         String shell = arguments().isEmpty() ? "bash" : arguments().getFirst();
         session.out()

@@ -1,5 +1,6 @@
 package io.kvorum.crictl.command;
 
+import io.kvorum.crictl.command.base.Subcommand;
 import io.kvorum.crictl.print.Columns;
 import io.kvorum.crictl.session.ConfigFile;
 import io.kvorum.crictl.session.Session;
@@ -39,7 +40,7 @@ final class ConfigCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         Path file = session.settings().file();
         ConfigFile config = ConfigFile.read(file);
         if (!shown.isEmpty()) {

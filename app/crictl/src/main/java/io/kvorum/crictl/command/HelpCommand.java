@@ -1,5 +1,6 @@
 package io.kvorum.crictl.command;
 
+import io.kvorum.crictl.command.base.Subcommand;
 import io.kvorum.crictl.session.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -12,7 +13,7 @@ final class HelpCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         CommandLine all = CommandTree.everything(session);
         if (arguments().isEmpty()) {
             HelpPage.print(all, session.out());

@@ -1,6 +1,9 @@
 package io.kvorum.crictl.command;
 
 import io.kvorum.cri.runtime.StatusResponse;
+import io.kvorum.crictl.command.base.Statuses;
+import io.kvorum.crictl.command.base.Subcommand;
+import io.kvorum.crictl.command.base.TemplateFlag;
 import io.kvorum.crictl.print.Output;
 import io.kvorum.crictl.session.Session;
 import picocli.CommandLine.Command;
@@ -28,7 +31,7 @@ final class InfoCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         template.demandNone();
         demandNoArguments();
         Output format = Output.of(output, Output.JSON);

@@ -1,6 +1,7 @@
 package io.kvorum.crictl.command;
 
 import io.kvorum.cri.runtime.VersionResponse;
+import io.kvorum.crictl.command.base.Subcommand;
 import io.kvorum.crictl.session.Session;
 import picocli.CommandLine.Command;
 
@@ -12,7 +13,7 @@ final class VersionCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         demandNoArguments();
         VersionResponse version = session.runtime().version();
         session.out().println("Version:  " + version.getVersion());

@@ -1,5 +1,6 @@
 package io.kvorum.etcdctl.command;
 
+import io.kvorum.etcdctl.command.base.Subcommand;
 import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.etcdctl.session.Session;
 import picocli.AutoComplete;
@@ -16,7 +17,7 @@ final class CompletionCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         String shell = arguments().isEmpty() ? "" : argument(0);
         switch (shell) {
             case "bash", "zsh" ->

@@ -1,5 +1,6 @@
 package io.kvorum.etcdctl.command;
 
+import io.kvorum.etcdctl.command.base.Subcommand;
 import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -12,7 +13,7 @@ final class HelpCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         CommandLine line = CommandTree.everything(new RootCommand(session.environment()), session);
         for (String word : arguments()) {
             CommandLine next = line.getSubcommands().get(word);

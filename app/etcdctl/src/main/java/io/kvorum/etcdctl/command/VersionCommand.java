@@ -1,5 +1,6 @@
 package io.kvorum.etcdctl.command;
 
+import io.kvorum.etcdctl.command.base.Subcommand;
 import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine.Command;
 
@@ -14,7 +15,7 @@ final class VersionCommand extends Subcommand {
     }
 
     @Override
-    void act() {
+    public void act() {
         session.out().println("etcdctl version: " + VERSION);
         session.out().println("API version: " + apiVersion());
     }

@@ -9,7 +9,7 @@ import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
 import io.kvorum.servicelb.AddressPool;
 import io.kvorum.snapshots.SnapshotSettings;
-import io.kvorum.sql.DatastoreFlags;
+import io.kvorum.sql.endpoint.DatastoreFlags;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.kvorum.server.config;
 
-import io.kvorum.apiserver.admission.NodeLabels;
+import io.kvorum.apiserver.admission.identity.NodeLabels;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
@@ -15,8 +15,8 @@ import io.kvorum.server.config.ServerConfig.NodeSettings;
 import io.kvorum.server.config.ServerConfig.Recovery;
 import io.kvorum.server.config.ServerConfig.Tokens;
 import io.kvorum.servicelb.AddressPool;
-import io.kvorum.sql.Datastore;
-import io.kvorum.sql.DatastoreFlags;
+import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.endpoint.DatastoreFlags;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

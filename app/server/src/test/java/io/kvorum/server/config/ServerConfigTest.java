@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.kvorum.snapshot.s3.S3Settings;
-import io.kvorum.sql.DatastoreFlags;
+import io.kvorum.sql.endpoint.DatastoreFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

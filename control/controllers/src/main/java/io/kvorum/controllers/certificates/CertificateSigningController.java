@@ -2,9 +2,9 @@ package io.kvorum.controllers.certificates;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
-import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Result;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.certificates.CertificateSigners.Verdict;

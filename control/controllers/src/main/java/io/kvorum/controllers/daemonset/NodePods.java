@@ -3,7 +3,7 @@ package io.kvorum.controllers.daemonset;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.MinReady;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.TemplateHistory;

@@ -1,7 +1,7 @@
 package io.kvorum.controllers.daemonset;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.ForNode;
 import io.fabric8.kubernetes.api.model.discovery.v1.ForZone;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.Metadata;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;

@@ -2,7 +2,7 @@ package io.kvorum.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.Comparator;

@@ -2,10 +2,10 @@ package io.kvorum.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.kvorum.client.Informer;
-import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Result;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.objects.LabelSelectors;
+import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;

@@ -3,7 +3,7 @@ package io.kvorum.controllers.job;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.kvorum.client.Backoff;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

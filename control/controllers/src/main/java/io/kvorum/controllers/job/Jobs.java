@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobConditionBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
 import java.util.ArrayList;

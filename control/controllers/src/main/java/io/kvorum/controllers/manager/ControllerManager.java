@@ -1,9 +1,9 @@
 package io.kvorum.controllers.manager;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.EventRecorder;
-import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.apiservice.ApiServiceController;

@@ -1,7 +1,7 @@
 package io.kvorum.controllers.nodelifecycle;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.kvorum.client.EventRecorder;
+import io.kvorum.client.event.EventRecorder;
 import io.kvorum.controllers.ControllerContext;
 import java.time.Duration;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.kvorum.controllers.protection;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodClaims;
-import io.kvorum.client.PodState;
-import io.kvorum.client.Result;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.objects.PodState;
+import io.kvorum.client.reconcile.Result;
+import io.kvorum.client.volume.PodClaims;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Finalizers;
 import io.kvorum.controllers.KeyedController;

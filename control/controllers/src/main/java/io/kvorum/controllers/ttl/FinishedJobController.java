@@ -2,10 +2,10 @@ package io.kvorum.controllers.ttl;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
-import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.Result;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ExpiredObjectCleaner;
 import io.kvorum.controllers.KeyedController;

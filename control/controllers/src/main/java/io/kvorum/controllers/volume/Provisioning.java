@@ -3,11 +3,11 @@ package io.kvorum.controllers.volume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
-import io.kvorum.client.EventRecorder;
-import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectApi;
-import io.kvorum.client.VolumeAnnotations;
-import io.kvorum.client.VolumeMatch;
+import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.volume.VolumeAnnotations;
+import io.kvorum.client.volume.VolumeMatch;
 import java.util.Comparator;
 import java.util.Optional;
 

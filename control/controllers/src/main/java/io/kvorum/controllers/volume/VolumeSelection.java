@@ -3,7 +3,7 @@ package io.kvorum.controllers.volume;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.kvorum.client.VolumeMatch;
+import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.controllers.OptionalFields;
 import java.util.Optional;
 import java.util.TreeMap;

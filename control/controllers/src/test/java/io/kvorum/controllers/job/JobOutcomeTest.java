@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
-import io.kvorum.client.DisruptionTarget;
+import io.kvorum.client.objects.DisruptionTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

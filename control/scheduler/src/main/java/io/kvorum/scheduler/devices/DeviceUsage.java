@@ -1,7 +1,7 @@
 package io.kvorum.scheduler.devices;
 
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import io.kvorum.client.PodResourceClaims;
+import io.kvorum.client.objects.PodResourceClaims;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.kvorum.client.VolumeMatch;
+import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.NodeInfo;
 import io.kvorum.scheduler.state.NodeScope;

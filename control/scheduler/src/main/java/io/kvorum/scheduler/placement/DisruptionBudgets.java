@@ -2,7 +2,7 @@ package io.kvorum.scheduler.placement;
 
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
-import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.scheduler.state.PodInfo;
 import java.util.Collection;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
-import io.kvorum.client.Tolerations;
+import io.kvorum.client.objects.Tolerations;
 import io.kvorum.scheduler.state.NodeInfo;
 import io.kvorum.scheduler.state.NodeScope;
 import io.kvorum.scheduler.state.NodeTerms;

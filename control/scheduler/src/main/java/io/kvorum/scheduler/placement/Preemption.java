@@ -1,6 +1,6 @@
 package io.kvorum.scheduler.placement;
 
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.NodeInfo;
 import io.kvorum.scheduler.state.Nodes;

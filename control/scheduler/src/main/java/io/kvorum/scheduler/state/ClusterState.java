@@ -2,7 +2,7 @@ package io.kvorum.scheduler.state;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

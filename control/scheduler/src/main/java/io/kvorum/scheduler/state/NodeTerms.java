@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
-import io.kvorum.client.NodeSelectors;
-import io.kvorum.client.Tolerations;
+import io.kvorum.client.objects.NodeSelectors;
+import io.kvorum.client.objects.Tolerations;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.storage.CSINode;
 import io.fabric8.kubernetes.api.model.storage.CSINodeDriver;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.VolumeMatch;
+import io.kvorum.client.volume.VolumeMatch;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.kvorum.kubelet.api;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.EventRecorder;
-import io.kvorum.kubelet.pod.PodEvents;
+import io.kvorum.client.event.EventRecorder;
+import io.kvorum.kubelet.pod.state.PodEvents;
 import java.util.Optional;
 
 /** Records {@link PodEvents} as Event objects. Thread-safe. */

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodResourceClaims;
+import io.kvorum.client.objects.PodResourceClaims;
 import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.VolumeLock;

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.csi;
 
-import io.kvorum.client.DriverVolumeNames;
+import io.kvorum.client.volume.DriverVolumeNames;
 import io.kvorum.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

@@ -6,7 +6,7 @@ import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.PodRef;
-import io.kvorum.kubelet.pod.PodLabels;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

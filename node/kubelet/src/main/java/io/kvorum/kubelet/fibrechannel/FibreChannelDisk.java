@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.fibrechannel;
 
 import io.fabric8.kubernetes.api.model.FCVolumeSource;
-import io.kvorum.client.FibreChannelNames;
+import io.kvorum.client.volume.FibreChannelNames;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.disk.FileSystem;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.fibrechannel;
 
-import io.kvorum.client.DriverVolumeNames;
+import io.kvorum.client.volume.DriverVolumeNames;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
 import java.io.IOException;

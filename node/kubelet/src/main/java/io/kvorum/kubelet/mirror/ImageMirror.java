@@ -2,7 +2,7 @@ package io.kvorum.kubelet.mirror;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
-import io.kvorum.client.NodeState;
+import io.kvorum.client.objects.NodeState;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;

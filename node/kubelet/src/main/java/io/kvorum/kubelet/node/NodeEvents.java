@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
-import io.kvorum.client.EventRecorder;
+import io.kvorum.client.event.EventRecorder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

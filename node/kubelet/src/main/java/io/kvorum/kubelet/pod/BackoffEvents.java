@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.pod.state.PodEvents;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.kvorum.kubelet.pod;
 
 import io.kvorum.kubelet.admission.NodeFit;
 import io.kvorum.kubelet.admission.PodDemand;
+import io.kvorum.kubelet.pod.state.ResizeState;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

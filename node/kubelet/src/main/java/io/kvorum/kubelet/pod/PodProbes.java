@@ -2,6 +2,10 @@ package io.kvorum.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.pod.state.ContainerRecord;
+import io.kvorum.kubelet.pod.state.ContainerRecordUpdater;
+import io.kvorum.kubelet.pod.state.PodEvents;
+import io.kvorum.kubelet.pod.state.PodObservation;
 import io.kvorum.kubelet.probe.Checks;
 import io.kvorum.kubelet.probe.ContainerProbes;
 import io.kvorum.kubelet.probe.ProbeResults;

@@ -10,6 +10,7 @@ import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.devices.DeviceManager;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.linux.SecurityModules;
+import io.kvorum.kubelet.pod.state.PodEvents;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.network.policy.NetworkPolicies;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.kvorum.client.PodClaims;
+import io.kvorum.client.volume.PodClaims;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.TaskNotice;
@@ -13,6 +13,8 @@ import io.kvorum.cri.runtime.PodSandboxState;
 import io.kvorum.cri.runtime.PodSandboxStatus;
 import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.pod.runtime.RuntimeObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -7,6 +7,8 @@ import io.kvorum.cri.runtime.ContainerStatsFilter;
 import io.kvorum.cri.runtime.LinuxContainerResources;
 import io.kvorum.kubelet.desired.PodResources;
 import io.kvorum.kubelet.desired.ResourceAmounts;
+import io.kvorum.kubelet.pod.runtime.ContainerSpec;
+import io.kvorum.kubelet.pod.state.ObservedContainer;
 import java.util.Optional;
 
 /** Updates the limits of running containers and of their pod's cgroup. Used only by the pod worker's thread. */

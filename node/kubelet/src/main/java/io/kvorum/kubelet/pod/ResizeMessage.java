@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.kvorum.kubelet.pod.state.AllocatedResources;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

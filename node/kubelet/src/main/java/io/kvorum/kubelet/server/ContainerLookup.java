@@ -7,7 +7,7 @@ import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.cri.runtime.PodSandboxState;
 import io.kvorum.kubelet.desired.PodSource;
-import io.kvorum.kubelet.pod.PodLabels;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
-import io.kvorum.kubelet.pod.LogFiles;
+import io.kvorum.kubelet.pod.runtime.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.volume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodClaims;
+import io.kvorum.client.volume.PodClaims;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

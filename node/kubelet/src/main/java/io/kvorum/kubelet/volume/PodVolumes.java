@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.kvorum.client.PodClaims;
+import io.kvorum.client.volume.PodClaims;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.CsiMounter;

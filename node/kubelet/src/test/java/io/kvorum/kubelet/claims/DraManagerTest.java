@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResultBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
-import io.kvorum.client.PodResourceClaims;
+import io.kvorum.client.objects.PodResourceClaims;
 import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.SetupFailed;

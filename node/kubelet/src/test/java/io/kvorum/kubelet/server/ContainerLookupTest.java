@@ -3,7 +3,7 @@ package io.kvorum.kubelet.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.kubelet.pod.PodLabels;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
 import io.kvorum.kubelet.volume.VolumeFixture;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;

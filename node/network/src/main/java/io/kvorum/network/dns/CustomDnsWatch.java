@@ -2,8 +2,8 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.client.InformerScope;
-import io.kvorum.client.Informers;
+import io.kvorum.client.informer.InformerScope;
+import io.kvorum.client.informer.Informers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

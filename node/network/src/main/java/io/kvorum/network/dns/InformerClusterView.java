@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.kvorum.client.Informer;
-import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
 import java.util.List;
 import java.util.Optional;
 

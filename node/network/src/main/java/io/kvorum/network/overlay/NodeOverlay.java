@@ -1,10 +1,10 @@
 package io.kvorum.network.overlay;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.kvorum.client.Informer;
-import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.Informers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.kvorum.network.policy;
 
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
-import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import java.util.List;
 import java.util.Map;

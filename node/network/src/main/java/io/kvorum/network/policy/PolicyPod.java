@@ -3,7 +3,7 @@ package io.kvorum.network.policy;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.client.PodState;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Collections;

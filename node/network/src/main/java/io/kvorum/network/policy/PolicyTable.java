@@ -1,7 +1,7 @@
 package io.kvorum.network.policy;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.model.Sha256;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftRuleset.ElementSet;

@@ -2,7 +2,7 @@ package io.kvorum.snapshot.catalogue;
 
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.KeyValue;
-import io.kvorum.mvcc.RevisionKey;
+import io.kvorum.mvcc.storage.RevisionKey;
 import io.kvorum.snapshot.EtcdBucket;
 import io.kvorum.snapshot.SnapshotFile;
 import io.kvorum.snapshot.SnapshotMeta;

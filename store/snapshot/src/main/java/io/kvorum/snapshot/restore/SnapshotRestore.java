@@ -1,12 +1,12 @@
 package io.kvorum.snapshot.restore;
 
-import io.kvorum.engine.RestoredState;
+import io.kvorum.engine.state.RestoredState;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Mvcc;
-import io.kvorum.mvcc.NameKey;
-import io.kvorum.mvcc.RecordCodec;
-import io.kvorum.mvcc.RevisionKey;
-import io.kvorum.mvcc.Table;
+import io.kvorum.mvcc.statemachine.Mvcc;
+import io.kvorum.mvcc.storage.NameKey;
+import io.kvorum.mvcc.storage.RecordCodec;
+import io.kvorum.mvcc.storage.RevisionKey;
+import io.kvorum.mvcc.storage.Table;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.snapshot.EtcdBucket;
 import io.kvorum.snapshot.SnapshotFile;

@@ -1,20 +1,20 @@
 package io.kvorum.snapshot.restore;
 
-import io.kvorum.engine.RestoredState;
+import io.kvorum.engine.state.RestoredState;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
-import io.kvorum.mvcc.Mvcc;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.Operation.RevisionFilter;
 import io.kvorum.mvcc.Operation.SortOrder;
 import io.kvorum.mvcc.Operation.SortTarget;
-import io.kvorum.mvcc.RecordCodec;
-import io.kvorum.mvcc.RevisionKey;
-import io.kvorum.mvcc.Table;
+import io.kvorum.mvcc.statemachine.Mvcc;
+import io.kvorum.mvcc.storage.RecordCodec;
+import io.kvorum.mvcc.storage.RevisionKey;
+import io.kvorum.mvcc.storage.Table;
 import io.kvorum.snapshot.DatabaseContent;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.KeyScan;

@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission.dynamic;
 
-import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
+import io.kvorum.apiserver.admission.request.AdmissionRequest.Operation;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;

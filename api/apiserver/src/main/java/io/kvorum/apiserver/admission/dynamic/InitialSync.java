@@ -1,7 +1,7 @@
 package io.kvorum.apiserver.admission.dynamic;
 
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apiserver.admission.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

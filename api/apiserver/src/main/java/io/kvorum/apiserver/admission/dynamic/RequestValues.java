@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission.dynamic;
 
-import io.kvorum.apiserver.admission.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.cel.Permissions;
 import io.kvorum.cel.ValueType;

@@ -2,7 +2,7 @@ package io.kvorum.apiserver.admission.dynamic;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
-import io.kvorum.apiserver.admission.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 

@@ -2,12 +2,12 @@ package io.kvorum.apiserver.admission.policy;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apiserver.admission.AdmissionPlugin;
-import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.admission.dynamic.MatchConditions;
 import io.kvorum.apiserver.admission.policy.MatchingPolicies.Concerned;
 import io.kvorum.apiserver.admission.policy.ValidationFailures.Finding;
+import io.kvorum.apiserver.admission.request.AdmissionPlugin;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.cel.CostBudget;
 import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.cel.Expression;

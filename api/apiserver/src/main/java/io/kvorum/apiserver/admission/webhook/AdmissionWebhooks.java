@@ -1,7 +1,7 @@
 package io.kvorum.apiserver.admission.webhook;
 
-import io.kvorum.apiserver.admission.AdmissionPlugin;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
+import io.kvorum.apiserver.admission.request.AdmissionPlugin;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;

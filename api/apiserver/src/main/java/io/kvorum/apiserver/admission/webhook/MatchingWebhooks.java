@@ -1,7 +1,7 @@
 package io.kvorum.apiserver.admission.webhook;
 
-import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.dynamic.RequestMatcher;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;

@@ -1,8 +1,8 @@
 package io.kvorum.apiserver.admission.webhook;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.dynamic.RequestObject;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;

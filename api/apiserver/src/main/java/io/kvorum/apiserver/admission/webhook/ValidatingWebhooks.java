@@ -2,10 +2,10 @@ package io.kvorum.apiserver.admission.webhook;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
-import io.kvorum.apiserver.admission.AdmissionPlugin;
-import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.dynamic.RequestMatcher;
 import io.kvorum.apiserver.admission.dynamic.RequestVersions;
+import io.kvorum.apiserver.admission.request.AdmissionPlugin;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.kinds.Kinds;
 import java.util.ArrayList;
 import java.util.List;

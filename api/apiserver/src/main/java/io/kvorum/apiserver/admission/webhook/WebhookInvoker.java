@@ -1,10 +1,10 @@
 package io.kvorum.apiserver.admission.webhook;
 
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics.Sort;
 import io.kvorum.apiserver.admission.dynamic.RequestValues;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.apiserver.webhook.WebhookFailure;

@@ -2,7 +2,7 @@ package io.kvorum.apiserver.admission.webhook;
 
 import io.kvorum.apimachinery.patch.JsonPatch;
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apiserver.admission.AdmissionContext;
+import io.kvorum.apiserver.admission.request.AdmissionContext;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
-import io.kvorum.apiserver.admission.AdmissionContext;
-import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
+import io.kvorum.apiserver.admission.request.AdmissionContext;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.kinds.ServedKinds;

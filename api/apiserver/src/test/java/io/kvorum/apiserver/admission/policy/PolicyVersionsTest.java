@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersionResource;
-import io.kvorum.apiserver.admission.AdmissionContext;
-import io.kvorum.apiserver.admission.AdmissionRequest;
-import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
+import io.kvorum.apiserver.admission.request.AdmissionContext;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
+import io.kvorum.apiserver.admission.request.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.cluster.FakeClusterObjects;

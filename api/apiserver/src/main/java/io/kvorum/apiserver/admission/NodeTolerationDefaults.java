@@ -1,7 +1,0 @@
-package io.kvorum.apiserver.admission;
-
-/** The default time for which pods tolerate a node that is not ready or unreachable. */
-public record NodeTolerationDefaults(int notReadySeconds, int unreachableSeconds) {
-    /** Upstream's five minutes. */
-    public static final NodeTolerationDefaults STANDARD = new NodeTolerationDefaults(300, 300);
-}

@@ -1,0 +1,20 @@
+package io.kvorum.apiserver.admission.request;
+
+import java.util.List;
+
+/**
+ * An admission plugin: mutating, validating or both. It can add warnings and audit annotations through {@link
+ * AdmissionRequest#context()}. Thread-safe.
+ */
+public interface AdmissionPlugin {
+    /** May mutate the request's object in place. Rejections here take precedence over validation errors. */
+    default void change(AdmissionRequest request) {}
+
+    /** Sees the object as it would be stored, and leaves it alone. */
+    default void check(AdmissionRequest request) {}
+
+    /** Returns warnings for an admitted request. Called only for new objects, and only if the client reads warnings. */
+    default List<String> warnings(AdmissionRequest request) {
+        return List.of();
+    }
+}

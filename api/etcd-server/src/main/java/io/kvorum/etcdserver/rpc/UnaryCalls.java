@@ -1,0 +1,72 @@
+package io.kvorum.etcdserver.rpc;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.kvorum.store.StoreException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/** Completes a unary gRPC call with its response or error. Thread-safe. */
+public final class UnaryCalls {
+    private UnaryCalls() {}
+
+    public static <T> void answer(StreamObserver<T> caller, Supplier<T> work) {
+        outliveCaller(caller);
+        T answer;
+        try {
+            answer = work.get();
+        } catch (RuntimeException e) {
+            caller.onError(ErrorTranslator.answer(e));
+            return;
+        }
+        caller.onNext(answer);
+        caller.onCompleted();
+    }
+
+    /** Responds asynchronously, without blocking the calling thread. */
+    public static <T> void answerLater(StreamObserver<T> caller, Supplier<CompletableFuture<T>> work) {
+        outliveCaller(caller);
+        CompletableFuture<T> begun;
+        try {
+            begun = work.get();
+        } catch (RuntimeException e) {
+            caller.onError(ErrorTranslator.answer(e));
+            return;
+        }
+        var _ = begun.whenComplete((answer, failure) -> {
+            if (failure == null) {
+                caller.onNext(answer);
+                caller.onCompleted();
+            } else {
+                caller.onError(ErrorTranslator.answer(cause(failure)));
+            }
+        });
+    }
+
+    private static RuntimeException cause(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
+    }
+
+    /** Keeps error messages but drops their codes, as etcd does, whose locks and elections use an internal client. */
+    public static <T> void answerAsClient(StreamObserver<T> caller, Supplier<T> work) {
+        answer(caller, () -> {
+            try {
+                return work.get();
+            } catch (StoreException e) {
+                throw Status.UNKNOWN
+                        .withDescription(ErrorTranslator.answer(e).getStatus().getDescription())
+                        .asRuntimeException();
+            }
+        });
+    }
+
+    /** Discards a response to a cancelled call instead of throwing. */
+    public static void outliveCaller(StreamObserver<?> caller) {
+        if (caller instanceof ServerCallStreamObserver<?> call) {
+            call.setOnCancelHandler(() -> {});
+        }
+    }
+}

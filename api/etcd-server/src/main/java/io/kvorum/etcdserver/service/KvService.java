@@ -1,0 +1,131 @@
+package io.kvorum.etcdserver.service;
+
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.CompactionResponse;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.DeleteRangeResponse;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.etcdserver.rpc.RequestAuthorizer;
+import io.kvorum.etcdserver.rpc.ResponseHeaders;
+import io.kvorum.etcdserver.rpc.UnaryCalls;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.OperationResult;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Revisioned;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** etcd's KV service. Thread-safe; calls other than {@link #put} block. */
+public final class KvService extends KVGrpc.KVImplBase {
+    private final EmbeddedStore store;
+    private final ResponseHeaders headers;
+    private final RequestAuthorizer gate;
+    private final Executor waiting;
+
+    /** @param waiting runs puts that have to wait */
+    public KvService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, Executor waiting) {
+        this.waiting = waiting;
+        this.store = store;
+        this.headers = headers;
+        this.gate = gate;
+    }
+
+    @Override
+    public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
+        UnaryCalls.answer(caller, () -> {
+            Operation.Range range = KvRequests.range(request);
+            gate.pass().reads(range.range());
+            Revisioned<OperationResult.OfRange> answered =
+                    store.range(range, request.getSerializable() ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE);
+            return new KvResponses(headers.at(answered.revision()), false).range(answered.answer());
+        });
+    }
+
+    /** Runs on a network thread without blocking it: handing a put to another thread costs a fifth more CPU time. */
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> caller) {
+        UnaryCalls.answerLater(caller, () -> {
+            Operation.Put put = KvRequests.put(request);
+            Optional<CompletableFuture<Revisioned<OperationResult.OfTxn>>> begun =
+                    gate.isOpen() ? store.putWithoutWaiting(put) : Optional.empty();
+            return begun.orElseGet(() -> CompletableFuture.supplyAsync(
+                            () -> run(alone(put)), Context.currentContextExecutor(waiting)))
+                    .thenApply(this::putAnswer);
+        });
+    }
+
+    private PutResponse putAnswer(Revisioned<OperationResult.OfTxn> answered) {
+        OperationResult.OfPut put =
+                (OperationResult.OfPut) answered.answer().answers().getFirst();
+        return new KvResponses(headers.at(answered.revision()), true).put(put);
+    }
+
+    @Override
+    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> caller) {
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.delete(request)));
+            OperationResult.OfDelete delete =
+                    (OperationResult.OfDelete) answered.answer().answers().getFirst();
+            return new KvResponses(headers.at(answered.revision()), true).delete(delete);
+        });
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> caller) {
+        UnaryCalls.answer(caller, () -> {
+            Operation.Txn txn = KvRequests.txn(request);
+            Revisioned<OperationResult.OfTxn> answered =
+                    KvRequests.isSerializable(request) ? readLocally(txn) : run(txn);
+            return new KvResponses(headers.at(answered.revision()), KvResponses.writes(answered.answer()))
+                    .txn(answered.answer());
+        });
+    }
+
+    /** All reads use one revision. */
+    private Revisioned<OperationResult.OfTxn> readLocally(Operation.Txn txn) {
+        gate.pass().runs(txn);
+        Revision now = store.revision();
+        List<OperationResult> answers = new ArrayList<>();
+        for (Operation operation : txn.success()) {
+            Operation.Range range = KvRequests.at((Operation.Range) operation, now);
+            answers.add(store.range(range, Consistency.SERIALIZABLE).answer());
+        }
+        return new Revisioned<>(now, new OperationResult.OfTxn(true, answers));
+    }
+
+    private static Operation.Txn alone(Operation operation) {
+        return new Operation.Txn(List.of(), List.of(operation), List.of());
+    }
+
+    private Revisioned<OperationResult.OfTxn> run(Operation.Txn txn) {
+        return store.txn(txn, gate.pass().runs(txn).allowance());
+    }
+
+    @Override
+    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> caller) {
+        UnaryCalls.answer(caller, () -> {
+            AuthCheck allowance = gate.pass().isRoot().allowance();
+            Revision revision = new Revision(Math.max(0, request.getRevision()));
+            if (request.getPhysical()) {
+                store.compactPhysically(revision, allowance);
+            } else {
+                store.compact(revision, allowance);
+            }
+            return CompactionResponse.newBuilder().setHeader(headers.now()).build();
+        });
+    }
+}

@@ -1,0 +1,133 @@
+package io.kvorum.etcdserver.transport;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A TCP proxy that starts its backend server when the first client connects. Uses one virtual thread to accept, and two per connection. */
+public final class LazyStartProxy implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LazyStartProxy.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final ServerSocket door;
+    private final Duration patience;
+    private final Supplier<InetSocketAddress> server;
+    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+
+    private LazyStartProxy(ServerSocket door, Duration patience, Supplier<InetSocketAddress> server) {
+        this.door = door;
+        this.patience = patience;
+        this.server = server;
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @param patience timeout for a client's first byte; without it, a dead client would stay connected forever
+     * @param server starts the server if necessary, and returns its address
+     */
+    public static LazyStartProxy open(
+            InetSocketAddress address, Duration patience, Supplier<InetSocketAddress> server) {
+        try {
+            var door = new ServerSocket();
+            try {
+                door.setReuseAddress(true);
+                door.bind(address);
+            } catch (IOException e) {
+                door.close();
+                throw e;
+            }
+            var port = new LazyStartProxy(door, patience, server);
+            Thread.ofVirtual().name("etcd-door").start(port::accept);
+            return port;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot serve the etcd API on " + address, e);
+        }
+    }
+
+    public InetSocketAddress address() {
+        return (InetSocketAddress) door.getLocalSocketAddress();
+    }
+
+    private void accept() {
+        try {
+            while (!door.isClosed()) {
+                try {
+                    Socket client = door.accept();
+                    Thread.ofVirtual().name("etcd-client").start(() -> connect(client));
+                } catch (IOException e) {
+                    if (!door.isClosed()) {
+                        log.atWarn().setCause(e).log("failed to accept an etcd API connection");
+                        Thread.sleep(PAUSE); // for example out of file descriptors, which may be temporary
+                    }
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void connect(Socket client) {
+        open.add(client);
+        try (client;
+                var behind = new Socket()) {
+            // a port probe sends nothing and must not start the server
+            client.setSoTimeout((int) patience.toMillis());
+            int first = client.getInputStream().read();
+            if (first < 0 || door.isClosed()) {
+                return;
+            }
+            client.setSoTimeout(0);
+            client.setTcpNoDelay(true);
+            behind.setTcpNoDelay(true);
+            behind.connect(server.get());
+            behind.getOutputStream().write(first);
+            Thread back = Thread.ofVirtual().name("etcd-client-back").start(() -> pass(behind, client));
+            pass(client, behind);
+            back.join();
+        } catch (IOException | RuntimeException e) {
+            log.atDebug().setCause(e).log("failed to forward an etcd API connection");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            open.remove(client);
+        }
+    }
+
+    /** Copies until end of stream, then forwards the half-close. */
+    private static void pass(Socket from, Socket to) {
+        try {
+            from.getInputStream().transferTo(to.getOutputStream());
+            to.shutdownOutput();
+        } catch (IOException e) {
+            closeQuietly(from);
+            closeQuietly(to);
+        }
+    }
+
+    private static void closeQuietly(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            log.atTrace().setCause(e).log("failed to close a connection");
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            door.close();
+        } catch (IOException e) {
+            log.atDebug().setCause(e).log("failed to close the etcd API listener");
+        }
+        open.forEach(LazyStartProxy::closeQuietly);
+    }
+}

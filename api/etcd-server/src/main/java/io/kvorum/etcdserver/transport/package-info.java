@@ -1,0 +1,5 @@
+/** Client listeners and TLS. */
+@NullMarked
+package io.kvorum.etcdserver.transport;
+
+import org.jspecify.annotations.NullMarked;

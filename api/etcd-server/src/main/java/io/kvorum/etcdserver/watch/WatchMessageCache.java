@@ -1,0 +1,60 @@
+package io.kvorum.etcdserver.watch;
+
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.kvorum.etcdserver.rpc.ProtoConverter;
+import io.kvorum.etcdserver.rpc.ResponseHeaders;
+import io.kvorum.model.Revision;
+import java.util.IdentityHashMap;
+
+/** Caches the protobuf events and headers that consecutive watches of a stream share. Used by the sender's thread. */
+final class WatchMessageCache {
+    private static final int MOST_KEPT = 64;
+
+    private final WatchResponses responses;
+    private final ResponseHeaders headers;
+    private final int mostBytes;
+    private final IdentityHashMap<io.kvorum.mvcc.Event, Event> kept = new IdentityHashMap<>();
+    private ResponseHeader header = ResponseHeader.getDefaultInstance();
+
+    /** @param mostBytes the maximum size of a fragment's events */
+    WatchMessageCache(WatchResponses responses, ResponseHeaders headers, int mostBytes) {
+        this.responses = responses;
+        this.headers = headers;
+        this.mostBytes = mostBytes;
+    }
+
+    WatchResponses responses() {
+        return responses;
+    }
+
+    int mostBytes() {
+        return mostBytes;
+    }
+
+    ResponseHeader header(Revision revision) {
+        if (header.getRevision() != revision.value()) {
+            header = headers.at(revision);
+        }
+        return header;
+    }
+
+    Event message(io.kvorum.mvcc.Event event) {
+        Event known = kept.get(event);
+        if (known != null) {
+            return known;
+        }
+        if (kept.size() >= MOST_KEPT) {
+            kept.clear();
+        }
+        Event made = ProtoConverter.event(event);
+        kept.put(event, made);
+        return made;
+    }
+
+    /** Called when idle: frees memory, and the next header may have another term. */
+    void clear() {
+        kept.clear();
+        header = ResponseHeader.getDefaultInstance();
+    }
+}

@@ -1,0 +1,50 @@
+package io.kvorum.registry.service;
+
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.KeyValue;
+import io.kvorum.registry.cache.UnreadableValue;
+import io.kvorum.registry.storage.ObjectFormat;
+import io.kvorum.registry.storage.StoredValue;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.KeyScan;
+import io.kvorum.store.Store;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Reads ServiceCIDRs and all stored Services. The Services show which addresses and node ports are in use when the allocation records
+ * are missing, as in data from Kubernetes before 1.33. Thread-safe.
+ */
+final class StoredServices {
+    private static final KeyRange SERVICES = KeyRange.prefix(Key.of("/registry/services/specs/"));
+
+    private static final KeyRange CIDRS = KeyRange.prefix(Key.of("/registry/servicecidrs/"));
+
+    private StoredServices() {}
+
+    static List<ObjectNode> read(Store store, Consistency consistency) {
+        return read(store, SERVICES, consistency);
+    }
+
+    static List<ObjectNode> cidrs(Store store) {
+        return read(store, CIDRS, Consistency.SERIALIZABLE);
+    }
+
+    private static List<ObjectNode> read(Store store, KeyRange range, Consistency consistency) {
+        List<ObjectNode> objects = new ArrayList<>();
+        if (consistency == Consistency.LINEARIZABLE) {
+            store.readBarrier();
+        }
+        for (KeyValue item : new KeyScan(store, range, Revision.ZERO)) {
+            try {
+                objects.add(ObjectFormat.parse(StoredValue.toJson(item.value())));
+            } catch (UnreadableValue e) {
+                // The watch cache names it in the log.
+            }
+        }
+        return objects;
+    }
+}

@@ -1,0 +1,149 @@
+package io.kvorum.registry.storage;
+
+import io.kvorum.apimachinery.codec.JsonText;
+import io.kvorum.apimachinery.protobuf.MalformedProtobuf;
+import io.kvorum.apimachinery.protobuf.ProtobufCodec;
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.kinds.autoscaling.AutoscalerConversion;
+import io.kvorum.model.Bytes;
+import io.kvorum.registry.cache.StoredObject;
+import io.kvorum.registry.cache.UnreadableValue;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Decodes stored values, including those that other programs wrote, to the JSON of a named object. Stateless. */
+public final class StoredValue {
+    private static final Bytes PROTOBUF_MAGIC = Bytes.wrap(new byte[] {'k', '8', 's', 0});
+    private static final Bytes SEALED = Bytes.utf8("k8s:enc:");
+    private static final List<Bytes> WITHOUT_NULLS = List.of(
+            ObjectFormat.head("EndpointSlice", "discovery.k8s.io/v1"),
+            ObjectFormat.head("ClusterRole", "rbac.authorization.k8s.io/v1"),
+            ObjectFormat.head("CSINode", "storage.k8s.io/v1"));
+    private static final JsonFactory JSON = JsonFactory.builder().build();
+
+    private StoredValue() {}
+
+    /** @throws UnreadableValue when it is no object that this release can read */
+    public static Bytes toJson(Bytes value) {
+        if (value.startsWith(PROTOBUF_MAGIC)) {
+            return upgraded(fromProtobuf(value));
+        }
+        if (value.startsWith(SEALED)) {
+            throw new UnreadableValue("it is encrypted with a key that this server does not have");
+        }
+        Outline outline;
+        try {
+            outline = outline(value);
+        } catch (JacksonException e) {
+            throw new UnreadableValue("it is not JSON: " + e.getOriginalMessage(), e);
+        }
+        if (!outline.hasName()) {
+            throw new UnreadableValue("it has no name");
+        }
+        return StoredForm.needsUpgrade(outline.apiVersion(), outline.kind(), outline.fields())
+                ? upgraded(ObjectFormat.parse(value))
+                : value;
+    }
+
+    private static Bytes upgraded(ObjectNode object) {
+        StoredForm.upgrade(object);
+        return JsonText.stored(object);
+    }
+
+    /**
+     * The bytes to store for an object. Some kinds are stored without their null lists, on which the controllers of earlier
+     * releases fail; {@link #toJson} adds them again.
+     */
+    static Bytes toStore(Bytes json) {
+        if (WITHOUT_NULLS.stream().noneMatch(json::startsWith) || !json.utf8().contains(":null")) {
+            return json;
+        }
+        ObjectNode object = ObjectFormat.parse(json);
+        object.removeNulls();
+        Tree.objectAt(object, "spec").ifPresent(ObjectNode::removeNulls);
+        return JsonText.stored(object);
+    }
+
+    /**
+     * The bytes to store for an update. An unchanged pod template keeps the form that an earlier release gave it, because that
+     * release's controllers may still be running or may be rolled back to, and they would take another form for a new template.
+     */
+    public static Bytes updated(Bytes value, StoredObject current) {
+        Bytes original = current.original();
+        if (original.equals(current.value())) {
+            return value;
+        }
+        ObjectNode next = ObjectFormat.parse(value);
+        ObjectNode asStored =
+                original.startsWith(PROTOBUF_MAGIC) ? fromProtobuf(original) : ObjectFormat.parse(original);
+        return StoredForm.restoreTemplate(next, ObjectFormat.parse(current.value()), asStored)
+                ? JsonText.stored(next)
+                : value;
+    }
+
+    private static ObjectNode fromProtobuf(Bytes value) {
+        ObjectNode object;
+        try {
+            object = ProtobufCodec.builtIn().decodeStored(value.toByteArray());
+        } catch (MalformedProtobuf e) {
+            throw new UnreadableValue(e.problem(), e);
+        }
+        if (Tree.text(object, "metadata", "name").isEmpty()) {
+            throw new UnreadableValue("it has no name");
+        }
+        Tree.ensureObject(object, "metadata").remove(List.of("resourceVersion", "selfLink"));
+        return current(object);
+    }
+
+    /** The version that objects of the kind are stored in today, where it has other fields than one of before. */
+    private static ObjectNode current(ObjectNode object) {
+        boolean isOldAutoscaler = Tree.text(object, "apiVersion").equals("autoscaling/v1")
+                && Tree.text(object, "kind").equals("HorizontalPodAutoscaler");
+        return isOldAutoscaler ? new AutoscalerConversion().stored(object) : object;
+    }
+
+    /** The properties of an object that can be read without building a tree. */
+    private record Outline(String apiVersion, String kind, boolean hasName, Set<String> fields) {}
+
+    private static Outline outline(Bytes value) {
+        String apiVersion = "";
+        String kind = "";
+        boolean hasName = false;
+        Set<String> fields = new HashSet<>();
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), value.toByteArray())) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new UnreadableValue("it is not a JSON object");
+            }
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+                String field = parser.currentName();
+                JsonToken token = parser.nextToken();
+                fields.add(field);
+                switch (field) {
+                    case "apiVersion" -> apiVersion = token == JsonToken.VALUE_STRING ? parser.getString() : "";
+                    case "kind" -> kind = token == JsonToken.VALUE_STRING ? parser.getString() : "";
+                    case "metadata" -> hasName = token == JsonToken.START_OBJECT && hasName(parser);
+                    default -> {}
+                }
+                parser.skipChildren();
+            }
+        }
+        return new Outline(apiVersion, kind, hasName, fields);
+    }
+
+    private static boolean hasName(JsonParser parser) {
+        boolean hasName = false;
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+            boolean isName = parser.currentName().equals("name");
+            hasName |= parser.nextToken() == JsonToken.VALUE_STRING && isName;
+            parser.skipChildren();
+        }
+        return hasName;
+    }
+}

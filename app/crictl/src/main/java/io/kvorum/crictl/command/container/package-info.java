@@ -1,0 +1,5 @@
+/** Commands for containers. */
+@NullMarked
+package io.kvorum.crictl.command.container;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Commands for images. */
+@NullMarked
+package io.kvorum.crictl.command.image;
+
+import org.jspecify.annotations.NullMarked;

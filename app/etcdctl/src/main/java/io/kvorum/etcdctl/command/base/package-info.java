@@ -1,0 +1,5 @@
+/** The base class of the commands, and shared argument parsing. */
+@NullMarked
+package io.kvorum.etcdctl.command.base;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The watch command. */
+@NullMarked
+package io.kvorum.etcdctl.command.watch;
+
+import org.jspecify.annotations.NullMarked;

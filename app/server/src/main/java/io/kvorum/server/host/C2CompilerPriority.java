@@ -1,0 +1,80 @@
+package io.kvorum.server.host;
+
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lowers the priority of the JVM's C2 compiler threads, which are busy for many seconds after startup. On a host with few CPUs,
+ * requests, heartbeats and elections matter more: code that is not yet compiled only runs more slowly. Thread-safe.
+ */
+public final class C2CompilerPriority {
+    private static final Logger LOG = LoggerFactory.getLogger(C2CompilerPriority.class);
+    /** The kernel truncates thread names to 15 characters. Compiler threads that start later inherit the first one's priority. */
+    private static final String NAME = "C2 CompilerThre";
+
+    /**
+     * Nice value relative to the calling thread, which gives the compiler a tenth of that thread's CPU time under contention. With no
+     * CPU time at all, it could not release JVM locks that other threads wait for.
+     */
+    static final int NICER = 10;
+    /** PRIO_PROCESS of getpriority and setpriority. On Linux, the ID names a thread, and 0 is the calling thread. */
+    private static final int BY_THREAD = 0;
+
+    private C2CompilerPriority() {}
+
+    /** Changes nothing if the kernel rejects the call. */
+    public static void giveWay() {
+        List<Integer> threads = threads(Path.of("/proc/self/task"));
+        if (!threads.isEmpty()) {
+            slowDown(threads);
+        }
+    }
+
+    private static List<Integer> threads(Path folder) {
+        try (Stream<Path> threads = Files.list(folder)) {
+            return threads.filter(C2CompilerPriority::isCompiler)
+                    .map(thread -> Integer.valueOf(thread.getFileName().toString()))
+                    .toList();
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("cannot list the threads of this process");
+            return List.of();
+        }
+    }
+
+    private static boolean isCompiler(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm")).strip().equals(NAME);
+        } catch (IOException e) {
+            return false; // The thread has exited.
+        }
+    }
+
+    @SuppressWarnings({"restricted", "IllegalCatch"})
+    private static void slowDown(List<Integer> threads) {
+        Linker linker = Linker.nativeLinker();
+        try {
+            MethodHandle getPriority = linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow("getpriority"),
+                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+            MethodHandle setPriority = linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow("setpriority"),
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+            int niceness = (int) getPriority.invokeExact(BY_THREAD, 0) + NICER;
+            for (int thread : threads) {
+                int _ = (int) setPriority.invokeExact(BY_THREAD, thread, niceness);
+            }
+        } catch (Throwable e) {
+            LOG.atDebug().setCause(e).log("failed to lower the priority of the C2 compiler threads");
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.kvorum.server.host;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.model.OperatorError;
+import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
+import io.kvorum.server.config.HostInfo;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Reads this host's name, IP addresses and node ID. */
+public final class LocalHost {
+    /** Prefixes of virtual interfaces, whose addresses cannot be the node IP. */
+    private static final List<String> NOT_OURS = List.of("cni", "flannel", "veth", "docker", "kube");
+
+    private static final Pattern LISTED = Pattern.compile(" inet ([0-9.]+)(/[0-9]+)?");
+    private static final Duration LISTING_LIMIT = Duration.ofSeconds(10);
+
+    private static final Path NODE_ID = Path.of("/etc/rancher/node/id");
+    private static final int NODE_ID_BYTES = 4;
+
+    private LocalHost() {}
+
+    public static HostInfo read() {
+        return new HostInfo(
+                hostName(), LocalHost::address, () -> nodeId(NODE_ID, new SecureRandom()), LocalHost::addressOf);
+    }
+
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname"))
+                    .strip()
+                    .toLowerCase(Locale.ROOT);
+        } catch (IOException e) {
+            throw new OperatorError("cannot read the hostname; set --node-name", e);
+        }
+    }
+
+    /** Uses K3s's file, so that a host keeps its ID and therefore its node name. */
+    static String nodeId(Path file, RandomGenerator random) {
+        try {
+            String present = Files.exists(file) ? Files.readString(file).strip() : "";
+            if (!present.isEmpty()) {
+                return present;
+            }
+            byte[] id = new byte[NODE_ID_BYTES];
+            random.nextBytes(id);
+            String text = HexFormat.of().formatHex(id);
+            AtomicFile.write(file.toAbsolutePath(), text + "\n", "rw-------");
+            return text;
+        } catch (IOException | UncheckedIOException e) {
+            throw new OperatorError(
+                    "cannot store the node ID in %s (%s); start without --with-node-id".formatted(file, e), e);
+        }
+    }
+
+    private static String address() {
+        return addressOfDefaultRoute()
+                .or(LocalHost::firstAddress)
+                .orElseThrow(
+                        () -> new OperatorError("this host has no IPv4 address other than loopback; set --node-ip"));
+    }
+
+    /** Connecting a datagram socket looks up the route and sends nothing. */
+    private static Optional<String> addressOfDefaultRoute() {
+        try (var socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral("198.51.100.1"), 9));
+            InetAddress local = socket.getLocalAddress();
+            return local instanceof Inet4Address && !local.isAnyLocalAddress() && !local.isLoopbackAddress()
+                    ? Optional.of(local.getHostAddress())
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** If the default route uses this interface, returns the same address as without {@code --flannel-iface}. */
+    private static Optional<String> addressOf(String interfaceName) {
+        try {
+            Command list = Command.of(
+                    LISTING_LIMIT, "ip", "-o", "-4", "address", "show", "dev", interfaceName, "scope", "global");
+            List<String> addresses = addressesIn(list.run().output());
+            return addressOfDefaultRoute()
+                    .filter(addresses::contains)
+                    .or(() -> addresses.stream().findFirst());
+        } catch (CommandFailed e) {
+            throw new OperatorError(
+                    "cannot list the addresses of network interface %s; set --node-ip: %s"
+                            .formatted(interfaceName, e.getMessage()),
+                    e);
+        }
+    }
+
+    /**
+     * Returns the addresses in the order of assignment, with /32 addresses last: keepalived and kube-vip move those between hosts.
+     *
+     * @param listed the output of {@code ip -o}
+     */
+    static List<String> addressesIn(String listed) {
+        return LISTED.matcher(listed)
+                .results()
+                .sorted(Comparator.comparing((MatchResult each) -> "/32".equals(each.group(2))))
+                .map(each -> each.group(1))
+                .toList();
+    }
+
+    private static Optional<String> firstAddress() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .filter(network -> NOT_OURS.stream().noneMatch(network.getName()::startsWith))
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+                    .map(InetAddress::getHostAddress)
+                    .findFirst();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.kvorum.server.node;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.controlplane.ClusterNetwork;
+import io.kvorum.controlplane.FailoverProfile;
+import io.kvorum.kubelet.Kubelet;
+import io.kvorum.kubelet.NodeRuntime;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.config.KubeletFiles;
+import io.kvorum.kubelet.config.KubeletOptions;
+import io.kvorum.kubelet.config.KubeletSettings;
+import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.containerd.ContainerdUnavailable;
+import io.kvorum.kubelet.containerd.NodePrograms;
+import io.kvorum.kubelet.containerd.PodNetwork;
+import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.model.OperatorError;
+import io.kvorum.model.Version;
+import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.Trust;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.config.ServerConfig.NodeSettings;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509TrustManager;
+
+/** Starts the container runtime and the kubelet, on a server or an agent. */
+public final class KubeletStartup {
+    public static final int KUBELET_PORT = 10250;
+    private static final int HEALTH_PORT = 10248;
+    private static final Duration PULL_LIMIT = Duration.ofMinutes(5);
+
+    /** API clients of the kubelet and the service proxy. */
+    public record Clients(KubernetesClient node, KubernetesClient proxy) {}
+
+    private KubeletStartup() {}
+
+    /**
+     * Starts the container runtime in the background.
+     *
+     * @param network the cluster's {@link #podNetwork}
+     * @throws OperatorError if the runtime is not available on this host
+     */
+    public static NodeRuntime startRuntime(Path dataDir, NodeSettings node, PodNetwork network) {
+        NodePaths paths = NodePaths.under(dataDir);
+        NodePrograms programs = programs(node.prefersBundledPrograms());
+        new Prerequisites(Path.of("/"), programs).logProblems();
+        try {
+            return NodeRuntime.start(new NodeRuntime.Plan(
+                    paths,
+                    programs,
+                    kubeletSettings(node, paths).get(KubeletOptions.CGROUP_DRIVER),
+                    network,
+                    node.pauseImage(),
+                    node.containers(),
+                    registries(node),
+                    distribution().resolve("images/on-demand"),
+                    () -> BundledImages.provide(distribution().resolve("images"), paths.images())));
+        } catch (ContainerdUnavailable e) {
+            throw unavailable(e);
+        }
+    }
+
+    static NodePrograms programs(boolean prefersBundled) {
+        return new NodePrograms(distribution().resolve("programs"), prefersBundled);
+    }
+
+    private static KubeletSettings kubeletSettings(NodeSettings node, NodePaths paths) {
+        return KubeletFiles.with(node.kubeletArguments(), paths.agent().resolve("etc/kubelet.conf.d"));
+    }
+
+    private static RegistryHosts registries(NodeSettings node) {
+        RegistryHosts registries = RegistryHosts.of(node.registriesFile());
+        return node.usesMirrorsAlone() ? registries.withMirrorsAlone() : registries;
+    }
+
+    private static OperatorError unavailable(ContainerdUnavailable e) {
+        return new OperatorError(e.getMessage() == null ? "cannot start containerd" : e.getMessage(), e);
+    }
+
+    /**
+     * Settings of a node. A server takes them from its configuration; an agent receives the cluster-wide ones from a server.
+     *
+     * @param hasCloudController true if the built-in cloud controller is enabled, which sets the provider ID
+     */
+    public record NodeSetup(
+            Path dataDir,
+            NodeSettings node,
+            KubeletConfig.Network network,
+            boolean hasCloudController,
+            FailoverProfile failOver,
+            KubeletConfig.Door listener) {}
+
+    /** Starts a server's kubelet. */
+    public static Kubelet start(
+            ServerConfig config,
+            ServerCertificates certificates,
+            Clients clients,
+            NodeRuntime runtime,
+            InstantSource clock)
+            throws InterruptedException {
+        ClusterNetwork network = config.network();
+        return start(
+                new NodeSetup(
+                        config.dataDir(),
+                        config.node(),
+                        network(
+                                        ResolvConfFiles.of(config.node().resolvConf(), config.agentFolder()),
+                                        network.clusterDns(),
+                                        network.clusterDomain(),
+                                        network.clusterCidr().toString(),
+                                        network.serviceCidr().toString(),
+                                        config.cluster().flannelBackend())
+                                .with(
+                                        config.cluster().enforcesPolicies(),
+                                        config.cluster().leadsServices()),
+                        config.cluster().hasCloudController(),
+                        config.failOver(),
+                        listener(config, certificates)),
+                clients,
+                runtime,
+                clock);
+    }
+
+    /** @throws OperatorError if this host does not meet a node's requirements */
+    public static Kubelet start(NodeSetup setup, Clients clients, NodeRuntime runtime, InstantSource clock)
+            throws InterruptedException {
+        var agent = new Kubelet(
+                agentConfig(setup, NodePaths.under(setup.dataDir())), clients.node(), clients.proxy(), runtime, clock);
+        try {
+            agent.start();
+            return agent;
+        } catch (ContainerdUnavailable e) {
+            agent.close();
+            throw unavailable(e);
+        }
+    }
+
+    private static Path distribution() {
+        return Path.of(System.getenv().getOrDefault("KVORUM_HOME", "/usr/local/lib/kvorum"));
+    }
+
+    private static KubeletConfig agentConfig(NodeSetup setup, NodePaths paths) {
+        NodeSettings node = setup.node();
+        KubeletSettings arguments = kubeletSettings(node, paths);
+        return new KubeletConfig(
+                new KubeletConfig.Identity(
+                        node.name(),
+                        node.address(),
+                        node.externalAddresses(),
+                        Version.CURRENT.kubernetes(),
+                        providerId(setup, arguments),
+                        !setup.hasCloudController()
+                                && arguments.get(KubeletOptions.CLOUD_PROVIDER).equals("external"),
+                        labels(node.labels()),
+                        node.startAnnotations(),
+                        taints(node.taints()),
+                        List.of()),
+                paths,
+                setup.network(),
+                new KubeletConfig.Images(node.pauseImage(), PULL_LIMIT),
+                KubeletConfig.Limits.of(arguments, setup.failOver().leaseRenewal()),
+                setup.listener());
+    }
+
+    private static String providerId(NodeSetup setup, KubeletSettings arguments) {
+        return setup.hasCloudController() && !arguments.isSet(KubeletOptions.PROVIDER_ID)
+                ? "k3s://" + setup.node().name()
+                : arguments.get(KubeletOptions.PROVIDER_ID);
+    }
+
+    public static KubeletConfig.Network network(
+            ResolvConfFiles nameServers,
+            String clusterDns,
+            String clusterDomain,
+            String clusterCidr,
+            String serviceCidr,
+            String flannelBackend) {
+        return new KubeletConfig.Network(
+                clusterDns,
+                clusterDomain,
+                clusterCidr,
+                serviceCidr,
+                nameServers.pods().toString(),
+                nameServers.clusterDns().toString(),
+                overlay(flannelBackend),
+                true,
+                true);
+    }
+
+    private static Optional<OverlayConfig.Backend> overlay(String flannelBackend) {
+        return switch (flannelBackend) {
+            case "vxlan" -> Optional.of(OverlayConfig.Backend.VXLAN);
+            case "host-gw" -> Optional.of(OverlayConfig.Backend.HOST_GATEWAY);
+            case "none" -> Optional.empty();
+            default ->
+                throw new OperatorError(
+                        "--flannel-backend must be vxlan, host-gw or none, not \"%s\"".formatted(flannelBackend));
+        };
+    }
+
+    public static PodNetwork podNetwork(String flannelBackend) {
+        return overlay(flannelBackend).isPresent() ? PodNetwork.BUILT_IN : PodNetwork.INSTALLED;
+    }
+
+    /** Returns the kubelet's listener settings, with a certificate that a server signed. */
+    public static KubeletConfig.Door listener(
+            NodeSettings node, X509ExtendedKeyManager keys, X509TrustManager callers) {
+        return new KubeletConfig.Door(node.address(), KUBELET_PORT, HEALTH_PORT, keys, callers);
+    }
+
+    /** Returns the address that this node's kubelet listens on. */
+    public static InetSocketAddress kubelet(NodeSettings node) {
+        return new InetSocketAddress(node.address(), KUBELET_PORT);
+    }
+
+    public static KubeletConfig.Door listener(ServerConfig config, ServerCertificates certificates) {
+        NodeSettings node = config.node();
+        var keys = certificates.live(
+                certificates.kubeletServing(node.name(), List.of(node.address()), config.agentFolder()));
+        return listener(node, keys, Trust.in(certificates.clientAuthorities()));
+    }
+
+    private static SortedMap<String, String> labels(List<String> given) {
+        SortedMap<String, String> labels = new TreeMap<>();
+        for (String label : given) {
+            int equals = label.indexOf('=');
+            labels.put(label.substring(0, equals), label.substring(equals + 1));
+        }
+        return labels;
+    }
+
+    private static List<KubeletConfig.Taint> taints(List<String> given) {
+        return given.stream()
+                .map(taint -> {
+                    int colon = taint.lastIndexOf(':');
+                    String key = taint.substring(0, colon);
+                    int equals = key.indexOf('=');
+                    return new KubeletConfig.Taint(
+                            equals < 0 ? key : key.substring(0, equals),
+                            equals < 0 ? "" : key.substring(equals + 1),
+                            taint.substring(colon + 1));
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,68 @@
+package io.kvorum.server.node;
+
+import io.kvorum.kubelet.Kubelet;
+import io.kvorum.kubelet.config.ShutdownSettings;
+import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
+import io.kvorum.server.host.SystemdNotifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Graceful node shutdown. The init system stops the service before it stops the network and kills what is left, so the kubelet
+ * stops its pods then. If only the service is stopped or restarted, pods keep running. Closed before the kubelet is.
+ */
+public final class NodeShutdown implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
+    private static final Duration QUERY_DEADLINE = Duration.ofSeconds(10);
+    /** Time for the rest of the service to stop after the pods. */
+    private static final Duration MARGIN = Duration.ofSeconds(90);
+
+    private final Kubelet kubelet;
+
+    public NodeShutdown(Kubelet kubelet) {
+        this.kubelet = kubelet;
+    }
+
+    @Override
+    public void close() {
+        ShutdownSettings settings = kubelet.shutdownSettings();
+        if (!settings.isEnabled() || !isHostShuttingDown()) {
+            return;
+        }
+        LOG.atInfo().log("the host is shutting down, stopping pods");
+        SystemdNotifier.ofEnvironment().extendTimeout(settings.total().plus(MARGIN));
+        try {
+            kubelet.shutDown();
+            LOG.atInfo().log("all pods are stopped");
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean isHostShuttingDown() {
+        try {
+            if (Files.isDirectory(Path.of("/run/systemd/system"))) {
+                String state = Command.of(
+                                QUERY_DEADLINE, "env", "-u", "NOTIFY_SOCKET", "systemctl", "is-system-running")
+                        .run()
+                        .output();
+                return state.strip().equals("stopping");
+            }
+            Path runlevel = Path.of("/run/openrc/softlevel");
+            return Files.exists(runlevel)
+                    && List.of("shutdown", "reboot")
+                            .contains(Files.readString(runlevel).strip());
+        } catch (CommandFailed | IOException failure) {
+            LOG.atWarn()
+                    .addKeyValue("why", failure.getMessage())
+                    .log("cannot determine whether the host is shutting down; pods keep running");
+            return false;
+        }
+    }
+}

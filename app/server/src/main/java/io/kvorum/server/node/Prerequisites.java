@@ -1,0 +1,189 @@
+package io.kvorum.server.node;
+
+import io.kvorum.kubelet.containerd.ContainerdPrograms;
+import io.kvorum.kubelet.containerd.ContainerdUnavailable;
+import io.kvorum.kubelet.containerd.NodePrograms;
+import io.kvorum.kubelet.linux.Cgroups;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks that a host has what a node needs, and names the fix for each problem. Changes nothing. */
+public final class Prerequisites {
+    private static final Logger LOG = LoggerFactory.getLogger(Prerequisites.class);
+
+    private record Module(String name, String option) {}
+
+    private static final List<Module> MODULES = List.of(
+            new Module("overlay", "OVERLAY_FS"),
+            new Module("veth", "VETH"),
+            new Module("bridge", "BRIDGE"),
+            new Module("br_netfilter", "BRIDGE_NETFILTER"),
+            new Module("vxlan", "VXLAN"),
+            new Module("nf_tables", "NF_TABLES"),
+            new Module("nf_conntrack", "NF_CONNTRACK"));
+
+    public enum Status {
+        OK,
+        /** The node runs, but a feature may fail. */
+        WARNING,
+        MISSING
+    }
+
+    /** @param detail what was found, or the fix */
+    public record Finding(String what, Status status, String detail) {}
+
+    private final Path host;
+    private final NodePrograms programs;
+
+    /** @param host the root of the host's file system */
+    Prerequisites(Path host, NodePrograms programs) {
+        this.host = host;
+        this.programs = programs;
+    }
+
+    public static List<Finding> ofThisHost(boolean prefersBundledPrograms) {
+        Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(prefersBundledPrograms));
+        return Stream.of(List.of(user()), host.programs(), host.system())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    void logProblems() {
+        system().stream()
+                .filter(finding -> finding.status() != Status.OK)
+                .forEach(finding -> LOG.atWarn()
+                        .addKeyValue("what", finding.what())
+                        .addKeyValue("remedy", finding.detail())
+                        .log("this host does not meet a requirement"));
+    }
+
+    private static Finding user() {
+        return require("user", "root".equals(System.getProperty("user.name")), "root", "run it as root");
+    }
+
+    List<Finding> programs() {
+        List<Finding> findings = new ArrayList<>();
+        try {
+            ContainerdPrograms runtime = programs.containerd();
+            findings.add(
+                    new Finding("containerd", Status.OK, runtime.containerd().toString()));
+            findings.add(
+                    new Finding("CNI plugins", Status.OK, runtime.cniPlugins().toString()));
+        } catch (ContainerdUnavailable failure) {
+            findings.add(new Finding("container runtime", Status.MISSING, String.valueOf(failure.getMessage())));
+        }
+        programs.tools()
+                .forEach(tool -> findings.add(new Finding(tool.getFileName().toString(), Status.OK, tool.toString())));
+        Optional<Path> setsid = programs.onHost("setsid");
+        findings.add(
+                require("setsid", setsid.isPresent(), setsid.map(Path::toString).orElse(""), "install util-linux"));
+        return findings;
+    }
+
+    List<Finding> system() {
+        List<Finding> findings = new ArrayList<>(cgroups());
+        findings.addAll(modules());
+        Stream.of(appArmor(), seLinux(), firewalld(), ufw())
+                .flatMap(Optional::stream)
+                .forEach(findings::add);
+        return findings;
+    }
+
+    private List<Finding> cgroups() {
+        Cgroups cgroups = new Cgroups(host.resolve("sys/fs/cgroup"));
+        return List.of(
+                require(
+                        "cgroups",
+                        cgroups.isUnified() || cgroups.hasController("cpu"),
+                        cgroups.isUnified() ? "v2" : "v1",
+                        "mount them: mount -t cgroup2 cgroup2 /sys/fs/cgroup"),
+                require(
+                        "CPU limits",
+                        cgroups.hasController("cpu"),
+                        "enabled",
+                        "enable the cpu cgroup controller in the kernel"),
+                require(
+                        "memory limits",
+                        cgroups.hasController("memory"),
+                        "enabled",
+                        "add cgroup_memory=1 cgroup_enable=memory to the kernel command line"
+                                + " (on a Raspberry Pi in /boot/firmware/cmdline.txt) and reboot"),
+                require(
+                        "PID limits",
+                        cgroups.hasController("pids"),
+                        "enabled",
+                        "enable the pids cgroup controller in the kernel"));
+    }
+
+    private List<Finding> modules() {
+        KernelModules kernel = new KernelModules(host);
+        String system = KernelModules.read(host.resolve("etc/os-release"));
+        String fix = system.contains("ubuntu")
+                ? "run: apt-get install linux-modules-extra-"
+                        + (kernel.release().endsWith("raspi") ? "raspi" : kernel.release())
+                : system.contains("rhel") || system.contains("fedora")
+                        ? "run: dnf install kernel-modules-extra-" + kernel.release()
+                        : "install the modules of kernel %s, or reboot if the kernel was upgraded"
+                                .formatted(kernel.release());
+        return MODULES.stream()
+                .map(module -> kernel.has(module.name(), module.option())
+                        .map(isThere -> require("module " + module.name(), isThere, "available", fix))
+                        .orElseGet(() -> new Finding(
+                                "module " + module.name(),
+                                Status.WARNING,
+                                "not loaded; run: modprobe " + module.name())))
+                .toList();
+    }
+
+    private Optional<Finding> appArmor() {
+        if (!Files.exists(host.resolve("sys/kernel/security/apparmor"))) {
+            return Optional.empty();
+        }
+        return Optional.of(programs.onHost("apparmor_parser")
+                .map(parser -> new Finding("AppArmor", Status.OK, parser.toString()))
+                .orElse(new Finding(
+                        "AppArmor",
+                        Status.WARNING,
+                        "containers run unconfined without apparmor_parser; run: apt-get install apparmor"
+                                + " (openSUSE: zypper install apparmor-parser)")));
+    }
+
+    private Optional<Finding> seLinux() {
+        return warnIf(
+                KernelModules.read(host.resolve("sys/fs/selinux/enforce")).startsWith("1"),
+                "SELinux",
+                "enforcing, but Kvorum has no SELinux policy and does not label containers; run: setenforce 0 &&"
+                        + " sed -i 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config");
+    }
+
+    /** systemd has this link for each running unit. */
+    private Optional<Finding> firewalld() {
+        return warnIf(
+                Files.isSymbolicLink(host.resolve("run/systemd/units/invocation:firewalld.service")),
+                "firewalld",
+                "blocks nodes and pods by default; run: firewall-cmd --permanent --add-port={6443,9345,2379-2380,10250}/tcp"
+                        + " --add-port={2380,8472}/udp && firewall-cmd --permanent --zone=trusted"
+                        + " --add-source={10.42.0.0/16,10.43.0.0/16} && firewall-cmd --reload");
+    }
+
+    private Optional<Finding> ufw() {
+        return warnIf(
+                KernelModules.read(host.resolve("etc/ufw/ufw.conf")).lines().anyMatch("ENABLED=yes"::equals),
+                "ufw",
+                "blocks other nodes by default; run: ufw allow 6443,9345,2379,2380,10250/tcp && ufw allow 2380,8472/udp");
+    }
+
+    private static Optional<Finding> warnIf(boolean applies, String what, String fix) {
+        return applies ? Optional.of(new Finding(what, Status.WARNING, fix)) : Optional.empty();
+    }
+
+    private static Finding require(String what, boolean isMet, String found, String fix) {
+        return new Finding(what, isMet ? Status.OK : Status.MISSING, isMet ? found : fix);
+    }
+}

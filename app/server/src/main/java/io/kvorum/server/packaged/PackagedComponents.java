@@ -1,0 +1,76 @@
+package io.kvorum.server.packaged;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.informer.Informers;
+import io.kvorum.controlplane.ControlPlaneSettings;
+import io.kvorum.controlplane.EtcdApiStartup;
+import io.kvorum.ingress.TraefikController;
+import io.kvorum.localpath.LocalStorage;
+import io.kvorum.model.ShutdownStack;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.node.KubeletStartup;
+import io.kvorum.servicelb.LoadBalancerSettings;
+import io.kvorum.servicelb.PortReservations;
+import io.kvorum.servicelb.ServiceLoadBalancer;
+import java.nio.file.Files;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+
+/** Starts the packaged components that run on the leader. {@code --disable} turns each off by name. */
+public final class PackagedComponents {
+    private final ServerConfig config;
+    private final InstantSource clock;
+
+    public PackagedComponents(ServerConfig config, InstantSource clock) {
+        this.config = config;
+        this.clock = clock;
+    }
+
+    /** @param tasks closes the components when this server loses leadership */
+    public void lead(ShutdownStack tasks, KubernetesClient client, Informers informers) {
+        String host = config.node().name();
+        if (isWanted(LocalStorage.NAME) && (!isSkipped(LocalStorage.NAME) || LocalStorage.isThere(client))) {
+            String folder = config.localVolumes().toString();
+            tasks.started(LocalStorage.NAME, new LocalStorage(client, informers, folder, host, clock))
+                    .start();
+        }
+        if (isWanted(ServiceLoadBalancer.NAME)) {
+            tasks.started(ServiceLoadBalancer.NAME, new ServiceLoadBalancer(client, informers, offer(), host, clock))
+                    .start();
+        } else {
+            tasks.started(ServiceLoadBalancer.NAME, PortReservations.startRelease(client));
+        }
+        if (isWanted(RuntimeClasses.NAME) && !isSkipped(RuntimeClasses.NAME)) {
+            tasks.started(RuntimeClasses.NAME, new RuntimeClasses(client)).start();
+        }
+        new HelmControllerStartup(config).lead(tasks, client, informers, clock);
+        if (!isWanted(TraefikController.NAME)) {
+            tasks.started(TraefikController.NAME, TraefikController.startRemoval(client));
+        } else if (!isSkipped(TraefikController.NAME) || TraefikController.isInstalled(client)) {
+            boolean hasServiceLb = isWanted(ServiceLoadBalancer.NAME);
+            tasks.started(TraefikController.NAME, new TraefikController(client, informers, hasServiceLb, host, clock))
+                    .start();
+        }
+    }
+
+    private boolean isWanted(String name) {
+        return !config.disabled().contains(name);
+    }
+
+    /** Returns true if there is a K3s {@code .skip} file. A skipped component is not installed, but keeps running if it already is. */
+    private boolean isSkipped(String name) {
+        return Files.exists(config.serverFolder().resolve("manifests").resolve(name + ".yaml.skip"));
+    }
+
+    private LoadBalancerSettings offer() {
+        return new LoadBalancerSettings(
+                Set.of(
+                        config.listener().port(),
+                        KubeletStartup.KUBELET_PORT,
+                        EtcdApiStartup.CLIENT_PORT,
+                        ControlPlaneSettings.PEER_PORT),
+                config.listener().servicePool(),
+                Optional.ofNullable(config.listener().virtualAddress()).filter(address -> !address.contains(":")));
+    }
+}

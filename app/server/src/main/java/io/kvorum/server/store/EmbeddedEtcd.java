@@ -1,0 +1,134 @@
+package io.kvorum.server.store;
+
+import io.kvorum.controlplane.ControlPlane;
+import io.kvorum.controlplane.EmbeddedStoreStartup;
+import io.kvorum.controlplane.EtcdApiStartup;
+import io.kvorum.datastore.DatastoreMigration;
+import io.kvorum.datastore.PortProbe;
+import io.kvorum.datastore.RestoreDirectories;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.membership.EtcdMembership;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.ServerJoin;
+import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.ShutdownStack;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.snapshot.PointInTimeContent;
+import io.kvorum.snapshot.StoreContent;
+import io.kvorum.snapshots.Snapshots;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.ServerComponent;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Embedded etcd: the in-process datastore that every server is a member of, with the etcd API. */
+public final class EmbeddedEtcd implements ServerStore {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEtcd.class);
+    private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
+
+    private final ServerConfig config;
+    private final ShutdownStack parts;
+    private final InstantSource clock;
+    private StoreOrigin origin = StoreOrigin.DISK;
+    private @Nullable ServerJoin join;
+    private @Nullable EmbeddedStore store;
+
+    /** @param parts collects the started components */
+    public EmbeddedEtcd(ServerConfig config, ShutdownStack parts, InstantSource clock) {
+        this.config = config;
+        this.parts = parts;
+        this.clock = clock;
+    }
+
+    private Path folder() {
+        return StoreOrigin.storeFolder(config.serverFolder());
+    }
+
+    @Override
+    public ServerFiles prepare() throws InterruptedException {
+        new DatastoreMigration(
+                        config.datastoreSettings(),
+                        clock,
+                        new RestoreDirectories(config.serverFolder(), config.agentFolder()))
+                .run();
+        origin = StoreOrigin.of(config.serverFolder(), config.cluster().joins());
+        join = origin == StoreOrigin.CLUSTER ? ServerJoin.prepare(config.joinSettings()) : null;
+        MemberIdentity member =
+                MemberIdentity.ensure(folder(), config.node().name(), join == null ? null : join.clusterId());
+        return ServerFiles.ensure(config, member, origin == StoreOrigin.NOTHING, clock);
+    }
+
+    @Override
+    public ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException {
+        // Check first: a member that starts and is then stopped again logs errors.
+        PortProbe.requireFree(config.controlPlane().peer());
+        EmbeddedStoreStartup.Opened opened = plane.openStore(files.names(), files.member(), origin);
+        store = opened.store();
+        // An interrupted reset may have updated only the log.
+        MemberIdentity member = files.member().movedTo(opened.log().clusterId(), folder());
+        String address = config.node().address();
+        parts.started("member discovery", EmbeddedStoreStartup.search(config.controlPlane(), member, opened.log()));
+        if (join != null) {
+            join.takeIn(
+                    config.node().name(), member, EtcdApiStartup.peerUrl(address), EtcdApiStartup.clientUrl(address));
+        }
+        awaitLeader();
+        parts.started(
+                "etcd API",
+                EtcdApiStartup.start(
+                        EtcdApiStartup.config(
+                                config.controlPlane(),
+                                config.listener().exposesStoreMetrics(),
+                                files.certificates(),
+                                files.names(),
+                                member),
+                        store()));
+        return new EtcdMembership(config.serverFolder(), store(), member);
+    }
+
+    /** The other servers may still be down. This server then serves reads from its local data until they return. */
+    private void awaitLeader() throws InterruptedException {
+        if (EmbeddedStoreStartup.awaitLeader(store(), LEADER_LIMIT)) {
+            StoreOrigin.markVoted(folder());
+        } else {
+            LOG.atWarn()
+                    .addKeyValue("waited", LEADER_LIMIT)
+                    .log("no quorum: writes fail until a majority of the servers is running");
+        }
+    }
+
+    @Override
+    public EmbeddedStore store() {
+        return Objects.requireNonNull(store);
+    }
+
+    @Override
+    public PointInTimeContent content() {
+        return new StoreContent(store().freeze());
+    }
+
+    @Override
+    public void handOverLeadership() {
+        if (store != null) {
+            store.handOverLeadership();
+        }
+    }
+
+    @Override
+    public void refuseStopped() {
+        EmbeddedStoreStartup.refuseStopped(config.controlPlane(), store());
+    }
+
+    @Override
+    public ServerComponent snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
+        return new Snapshots(config.snapshots(), config.node().name(), password, this::content, api, metrics);
+    }
+}

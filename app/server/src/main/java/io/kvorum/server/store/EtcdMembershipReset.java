@@ -1,0 +1,49 @@
+package io.kvorum.server.store;
+
+import io.kvorum.backend.BackendException;
+import io.kvorum.controlplane.EmbeddedStoreStartup;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.jraft.JRaftLog;
+import io.kvorum.jraft.log.LogCorrupt;
+import io.kvorum.jraft.storage.LogUnusable;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.raft.LogUnavailable;
+import io.kvorum.server.config.ServerConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/** Makes this server the only member of its embedded etcd, with a new cluster ID. Not thread-safe. */
+final class EtcdMembershipReset {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private EtcdMembershipReset() {}
+
+    static void run(ServerConfig config, InstantSource clock) {
+        Path folder = StoreOrigin.storeFolder(config.serverFolder());
+        if (!Files.exists(folder.resolve("member/wal"))) {
+            throw new OperatorError(
+                    "no etcd data to reset in %s; to restore a snapshot, set --cluster-reset-restore-path"
+                            .formatted(folder));
+        }
+        MemberIdentity member = MemberIdentity.ensure(folder, config.node().name(), null);
+        long cluster = new SecureRandom().nextLong();
+        var certificates = ServerCertificates.open(config.serverFolder().resolve("tls"), clock);
+        try {
+            JRaftLog log = EmbeddedStoreStartup.log(
+                    config.controlPlane(), certificates, SubjectAltNames.of(config, member), member, StoreOrigin.DISK);
+            try (EmbeddedStore store = EmbeddedStoreStartup.open(config.controlPlane(), log, clock)) {
+                store.resetToSelf(cluster, LIMIT);
+            }
+        } catch (LogUnavailable | LogUnusable | LogCorrupt | BackendException e) {
+            throw new OperatorError("cannot reset embedded etcd: " + e.getMessage(), e);
+        }
+        member.movedTo(cluster, folder);
+        StoreOrigin.markVoted(folder);
+    }
+}

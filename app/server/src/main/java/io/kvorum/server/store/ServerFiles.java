@@ -1,0 +1,43 @@
+package io.kvorum.server.store;
+
+import io.kvorum.certificates.TokenFiles;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.secretsencryption.SecretsEncryption;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.ClockCheck;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/**
+ * The files that a server needs before it opens its datastore: keys, certificates, tokens and its member identity.
+ *
+ * @param names the subject alternative names of its certificates
+ */
+public record ServerFiles(
+        ServerCertificates certificates,
+        ServerToken token,
+        SecretsEncryption.OnDisk secretsKeys,
+        MemberIdentity member,
+        ServerCertificates.Names names) {
+    private static final Duration CLOCK_TIMEOUT = Duration.ofMinutes(5);
+    /**
+     * Reads the existing files and creates the missing ones. The service account key may still be generated in the background.
+     *
+     * @param isNewCluster true if the datastore has never been written to
+     */
+    static ServerFiles ensure(ServerConfig config, MemberIdentity member, boolean isNewCluster, InstantSource clock) {
+        if (!Files.exists(config.serverFolder().resolve("tls/server-ca.crt"))) {
+            ClockCheck.await(clock, CLOCK_TIMEOUT);
+        }
+        var certificates = ServerCertificates.begin(config.serverFolder().resolve("tls"), clock);
+        ServerToken token =
+                TokenFiles.ensure(config.serverFolder(), config.tokens().token(), certificates.serverCaPem());
+        TokenFiles.showForAgents(config.serverFolder(), config.tokens().agentToken(), token);
+        SecretsEncryption.OnDisk secretsKeys =
+                SecretsEncryption.read(config.serverFolder(), config.cluster().secretsEncryption(), isNewCluster);
+        return new ServerFiles(certificates, token, secretsKeys, member, SubjectAltNames.of(config, member));
+    }
+}

@@ -1,0 +1,25 @@
+package io.kvorum.server.store;
+
+import io.kvorum.controlplane.DataDirectoryLock;
+import io.kvorum.datastore.ClusterReset;
+import io.kvorum.server.config.ServerConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+
+/** Runs a {@link ClusterReset} with a server's configuration while it holds the lock of the data directory. Stateless. */
+public final class ServerReset {
+    private ServerReset() {}
+
+    /** See {@link ClusterReset#run}. */
+    public static String run(ServerConfig config, InstantSource clock, Consumer<String> notes) {
+        try (var _ = DataDirectoryLock.take(config.dataDir())) {
+            var request = new ClusterReset.Request(
+                    config.recovery().snapshot(), config.snapshots(), () -> EtcdMembershipReset.run(config, clock));
+            return ClusterReset.run(config.datastoreSettings(), request, clock, notes);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cluster reset failed", e);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.kvorum.server.store;
+
+import io.kvorum.controlplane.ControlPlane;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.snapshot.PointInTimeContent;
+import io.kvorum.store.Store;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.ServerComponent;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.function.Supplier;
+
+/** A server's datastore, with all behaviour that depends on its kind. Started by one thread. */
+public interface ServerStore {
+    /**
+     * Stores the keys, certificates and tokens on this host, taking them from the cluster if it exists.
+     *
+     * @throws io.kvorum.model.OperatorError if the cluster rejects this server
+     */
+    ServerFiles prepare() throws InterruptedException;
+
+    /**
+     * Returns when the datastore serves at least reads.
+     *
+     * @throws io.kvorum.model.OperatorError if it cannot be opened
+     */
+    ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException;
+
+    /** Valid after {@link #open}. */
+    Store store();
+
+    /** Returns the current content for a snapshot. Not supported for a datastore on other hosts. */
+    PointInTimeContent content();
+
+    /** Transfers leadership before this server stops, if the servers elect the leader themselves. */
+    default void handOverLeadership() {
+        // The next leader takes over without a transfer.
+    }
+
+    /** Returns true if the server must restart to migrate to another kind of datastore. */
+    default boolean isToChange() {
+        return false;
+    }
+
+    /** @throws io.kvorum.model.OperatorError if the datastore has stopped and no longer serves reads */
+    void refuseStopped();
+
+    /**
+     * Returns the component that serves snapshot requests.
+     *
+     * @param password the server token's password
+     */
+    ServerComponent snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics);
+}

@@ -1,0 +1,205 @@
+package io.kvorum.server.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.http.HttpConfig;
+import io.kvorum.http.HttpsServer;
+import io.kvorum.http.Tls;
+import io.kvorum.http.Tls.ClientCertificates;
+import io.kvorum.membership.ServerJoin;
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.ReloadableKeyManager;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.Trust;
+import io.kvorum.server.config.ConfigurationFiles;
+import io.kvorum.server.config.HostInfo;
+import io.kvorum.server.config.OptionTable;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.config.ServerConfigReader;
+import io.kvorum.server.config.Settings;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.ClusterSettings;
+import io.kvorum.supervisor.JoinTokens;
+import io.kvorum.supervisor.MemberEndpoints;
+import io.kvorum.supervisor.StoreMembers;
+import io.kvorum.supervisor.StoreMembers.JoinRefused;
+import io.kvorum.supervisor.StoreMembers.StoreMember;
+import io.kvorum.supervisor.Supervisor;
+import io.kvorum.supervisor.SupervisorParts;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ServerJoinTest {
+    private static final InstantSource CLOCK = InstantSource.system();
+
+    @TempDir
+    private static Path cluster;
+
+    @TempDir
+    private Path newcomer;
+
+    private static ServerCertificates certificates;
+    private static HttpsServer listener;
+
+    @BeforeAll
+    static void serve() {
+        certificates = ServerCertificates.open(cluster.resolve("tls"), CLOCK);
+        // reached at 127.0.0.1, which the certificate does not list, as behind a load balancer
+        var keys = new ReloadableKeyManager(certificates.apiServing(
+                new ServerCertificates.Names("h1", List.of("kubernetes.default"), List.of(), "kvorum://member/1")));
+        var tls = new Tls(keys, Trust.in(certificates.clientAuthorities()), ClientCertificates.WANTED);
+        listener = new HttpsServer(HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)), tls, supervisor());
+        listener.start();
+    }
+
+    private static Supervisor supervisor() {
+        ServerConfig config = config(cluster, "--cluster-cidr", "10.52.0.0/16");
+        return new Supervisor(
+                new SupervisorParts(
+                        cluster,
+                        certificates,
+                        new JoinTokens(() -> "secret", () -> "agents"),
+                        new ClusterApi(
+                                exchange -> exchange.respond(404, "text/plain", new byte[0]),
+                                certificates.supervisor()),
+                        new ClusterSettings(
+                                "10.52.0.0/16",
+                                "10.43.0.0/16",
+                                "10.43.0.10",
+                                "cluster.local",
+                                "vxlan",
+                                true,
+                                config.cluster().critical()),
+                        () -> true,
+                        host -> {},
+                        null),
+                new MemberEndpoints(new NoJoins()).routes(),
+                exchange -> exchange.respond(404, "text/plain", new byte[0]),
+                CLOCK);
+    }
+
+    private static final class NoJoins implements StoreMembers {
+        @Override
+        public String clusterId() {
+            return "00000000000000aa";
+        }
+
+        @Override
+        public List<StoreMember> all() {
+            return List.of();
+        }
+
+        @Override
+        public List<StoreMember> join(String nodeName, StoreMember member) {
+            throw new JoinRefused("joining is not supported", true);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        listener.close();
+    }
+
+    @Test
+    void joiningServerStoresTheClustersKeys() throws InterruptedException {
+        ServerJoin join = prepare("secret", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "agents");
+        assertThat(join.clusterId()).isEqualTo(0xaa);
+
+        assertThat(newcomer.resolve("server/tls/server-ca.key"))
+                .hasSameTextualContentAs(cluster.resolve("tls/server-ca.key"));
+        assertThat(newcomer.resolve("server/token"))
+                .hasContent(
+                        new ServerToken(ServerToken.hash(certificates.serverCaPem()), "server", "secret").secureForm()
+                                + "\n");
+    }
+
+    @Test
+    void aCriticalSettingThatDiffersIsNamedWithBothValues() {
+        assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.99.0.0/16"))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("--cluster-cidr is \"10.52.0.0/16\" in the cluster and \"10.99.0.0/16\" here");
+        assertThat(newcomer.resolve("server/tls")).doesNotExist();
+    }
+
+    @Test
+    void anotherAgentTokenIsNamedAndNotShown() {
+        assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "others"))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("--agent-token in the cluster is different from this server's");
+        assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.52.0.0/16"))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("--agent-token in the cluster is set, but not on this server");
+        assertThat(newcomer.resolve("server/tls")).doesNotExist();
+    }
+
+    @Test
+    void tokenOfAnotherClusterIsDetectedBeforeItIsSent() {
+        assertThatThrownBy(() -> prepare("K10" + "ab".repeat(32) + "::server:secret"))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("is not for the cluster");
+    }
+
+    @Test
+    void wrongTokenAndAgentTokenAreRejectedImmediately() {
+        assertThatThrownBy(() -> prepare("wrong")).hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> prepare("agents")).hasMessageContaining("not authorized");
+    }
+
+    @Test
+    void aServerThatLostItsStoreFindsItsClusterByItsOwnToken() throws IOException, InterruptedException {
+        leave("K10%s::server:secret".formatted(ServerToken.hash(certificates.serverCaPem())));
+
+        ServerJoin join = ServerJoin.prepare(
+                config(newcomer, "--cluster-init", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "agents")
+                        .joinSettings());
+        assertThat(join.clusterId()).isEqualTo(0xaa);
+    }
+
+    @Test
+    void aKnownServersAddressIsNotTrustedWithTheTokenWhenAnotherClusterHasIt() throws IOException {
+        leave("K10%s::server:secret".formatted("ab".repeat(32)));
+
+        assertThatThrownBy(() ->
+                        ServerJoin.prepare(config(newcomer, "--token", "secret").joinSettings()))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("is not for the cluster")
+                .hasMessageContaining("to create a new cluster instead, delete " + newcomer.resolve("server/cluster"));
+    }
+
+    /** Writes the files of a server that was a member of the cluster. */
+    private void leave(String token) throws IOException {
+        Path folder = Files.createDirectories(newcomer.resolve("server"));
+        Files.writeString(folder.resolve("token"), token);
+        Files.writeString(
+                folder.resolve("cluster"),
+                "00000000000000aa\nhttps://127.0.0.1:%d\n"
+                        .formatted(listener.addresses().getFirst().getPort()));
+    }
+
+    private ServerJoin prepare(String token, String... flags) throws InterruptedException {
+        int port = listener.addresses().getFirst().getPort();
+        List<String> all = new ArrayList<>(List.of("--server", "https://127.0.0.1:" + port, "--token", token));
+        all.addAll(List.of(flags));
+        return ServerJoin.prepare(config(newcomer, all.toArray(String[]::new)).joinSettings());
+    }
+
+    private static ServerConfig config(Path folder, String... flags) {
+        List<String> all = new ArrayList<>(List.of("--data-dir", folder.toString()));
+        all.addAll(List.of(flags));
+        return ServerConfigReader.read(
+                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
+    }
+}

@@ -1,0 +1,5 @@
+/** Informers: indexed, shared caches of API objects. */
+@NullMarked
+package io.kvorum.client.informer;
+
+import org.jspecify.annotations.NullMarked;

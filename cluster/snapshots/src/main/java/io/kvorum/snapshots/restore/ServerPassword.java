@@ -1,0 +1,56 @@
+package io.kvorum.snapshots.restore;
+
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.snapshot.catalogue.Inspection;
+import io.kvorum.snapshots.SnapshotOperationFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The password in a server's token. Stateless. */
+public final class ServerPassword {
+    private ServerPassword() {}
+
+    /**
+     * The password that matches the snapshot. Falls back to the token in the server's directory, because the configured one may predate
+     * a rotation.
+     *
+     * @return if neither matches, the given token's password, or else the other's; empty if there is none
+     * @throws SnapshotOperationFailed if a token cannot be read
+     */
+    public static Optional<String> fitting(Inspection snapshot, Path serverFolder, @Nullable String given) {
+        Optional<String> wanted = of(serverFolder, given);
+        if (SnapshotBootstrapData.open(snapshot, wanted) instanceof SnapshotBootstrapData.Unfit) {
+            Optional<String> present = of(serverFolder, null);
+            if (SnapshotBootstrapData.open(snapshot, present) instanceof SnapshotBootstrapData.Opened) {
+                return present;
+            }
+        }
+        return wanted;
+    }
+
+    /**
+     * The password of the given token, or else of the one in the server's directory; empty if there is neither.
+     *
+     * @throws SnapshotOperationFailed if the token cannot be read
+     */
+    static Optional<String> of(Path serverFolder, @Nullable String given) {
+        Path file = serverFolder.resolve("token");
+        try {
+            if (given != null) {
+                return Optional.of(ServerToken.parse(given).password());
+            }
+            return Files.exists(file)
+                    ? Optional.of(ServerToken.parse(Files.readString(file)).password())
+                    : Optional.empty();
+        } catch (IOException | PkiException e) {
+            throw new SnapshotOperationFailed(
+                    "the cluster's token cannot be read (%s): %s"
+                            .formatted(given == null ? file : "--token", e.getMessage()),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.kvorum.snapshots.restore;
+
+import io.kvorum.snapshot.catalogue.Inspection;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the token with which to decrypt a snapshot. */
+@FunctionalInterface
+public interface TokenSelection {
+    Optional<String> password(Inspection snapshot);
+
+    /** Exactly this token, even if another would match; without one, the token in the server's directory. */
+    static TokenSelection exactly(Path serverFolder, @Nullable String token) {
+        return snapshot -> ServerPassword.of(serverFolder, token);
+    }
+
+    /** A token that may predate a rotation; see {@link ServerPassword#fitting}. */
+    static TokenSelection ofSettings(Path serverFolder, @Nullable String token) {
+        return snapshot -> ServerPassword.fitting(snapshot, serverFolder, token);
+    }
+}

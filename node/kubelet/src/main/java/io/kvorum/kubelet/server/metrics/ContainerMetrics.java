@@ -1,0 +1,119 @@
+package io.kvorum.kubelet.server.metrics;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.cri.CriClient;
+import io.kvorum.cri.runtime.Container;
+import io.kvorum.cri.runtime.ContainerState;
+import io.kvorum.cri.runtime.ContainerStats;
+import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.linux.CgroupDriver;
+import io.kvorum.kubelet.linux.HostInfo;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The samples of {@code /metrics/cadvisor} that Kubernetes dashboards use. Thread-safe. */
+public final class ContainerMetrics {
+    private static final Path DISK = Path.of("/var/lib/kubelet");
+
+    private final CriClient cri;
+    private final CgroupDriver driver;
+    private final Supplier<List<Pod>> pods;
+    private final CgroupReadings cgroups = new CgroupReadings(Path.of("/sys/fs/cgroup"));
+    private final HostInfo machine = new HostInfo();
+
+    public ContainerMetrics(CriClient cri, Supplier<List<Pod>> pods, CgroupDriver driver) {
+        this.driver = driver;
+        this.cri = cri;
+        this.pods = pods;
+    }
+
+    public String text() {
+        MetricsText text = new MetricsText();
+        machine(text);
+        ContainerCgroups places = new ContainerCgroups(cgroups, driver, pods.get());
+        Map<String, Long> written = new HashMap<>();
+        for (ContainerStats stats : cri.containerStats()) {
+            written.put(
+                    stats.getAttributes().getId(),
+                    stats.getWritableLayer().getUsedBytes().getValue());
+        }
+        Map<String, String> devices = devices();
+        Set<String> networks = new HashSet<>();
+        for (Container container : cri.listContainers(Map.of())) {
+            Optional<PodRef> ref = PodLabels.podOf(container.getLabelsMap());
+            if (container.getState() != ContainerState.CONTAINER_RUNNING || ref.isEmpty()) {
+                continue;
+            }
+            String cgroup = places.of(ref.get(), container.getId());
+            SortedMap<String, String> labels = labels(ref.get(), container, cgroup);
+            cgroups.of(cgroup).forEach((name, value) -> text.add(name, labels, value));
+            for (DiskReadings disk : cgroups.disks(cgroup)) {
+                SortedMap<String, String> ofDisk = new TreeMap<>(labels);
+                ofDisk.put("device", devices.getOrDefault(disk.device(), disk.device()));
+                disk.values().forEach((name, value) -> text.add(name, ofDisk, value));
+            }
+            text.add("container_start_time_seconds", labels, container.getCreatedAt() / 1e9);
+            text.add("container_fs_usage_bytes", labels, written.getOrDefault(container.getId(), 0L));
+            if (networks.add(ref.get().uid())) {
+                network(places.network(ref.get(), cgroup), ref.get(), text);
+            }
+        }
+        return text.toString();
+    }
+
+    /** Cluster dashboards sum the root cgroup. */
+    private void machine(MetricsText text) {
+        SortedMap<String, String> root = new TreeMap<>(Map.of("id", "/"));
+        long usedBytes = machine.memoryBytes() - machine.memoryAvailableBytes();
+        text.add("machine_cpu_cores", new TreeMap<>(), machine.processors())
+                .add("machine_memory_bytes", new TreeMap<>(), machine.memoryBytes())
+                .add("container_cpu_usage_seconds_total", root, machine.busyNanos() / 1e9)
+                .add("container_memory_usage_bytes", root, usedBytes)
+                .add("container_memory_working_set_bytes", root, usedBytes);
+        SortedMap<String, String> disk = new TreeMap<>(root);
+        disk.put("device", machine.diskDevice(DISK));
+        long diskBytes = machine.diskBytes(DISK);
+        text.add("container_fs_limit_bytes", disk, diskBytes)
+                .add("container_fs_usage_bytes", disk, diskBytes - machine.diskAvailableBytes(DISK));
+    }
+
+    private static Map<String, String> devices() {
+        try {
+            return DiskReadings.devices(Files.readString(Path.of("/proc/partitions")));
+        } catch (IOException unknown) {
+            return Map.of();
+        }
+    }
+
+    private static SortedMap<String, String> labels(PodRef ref, Container container, String cgroup) {
+        SortedMap<String, String> labels = ofPod(ref);
+        labels.put("container", container.getMetadata().getName());
+        labels.put("id", cgroup);
+        labels.put("image", container.getImage().getImage());
+        labels.put("name", container.getId());
+        return labels;
+    }
+
+    private static SortedMap<String, String> ofPod(PodRef ref) {
+        return new TreeMap<>(Map.of("namespace", ref.namespace(), "pod", ref.name()));
+    }
+
+    private static void network(List<NetworkReadings> interfaces, PodRef ref, MetricsText text) {
+        for (NetworkReadings each : interfaces) {
+            SortedMap<String, String> labels = ofPod(ref);
+            labels.put("interface", each.device());
+            each.values().forEach((name, value) -> text.add(name, labels, value));
+        }
+    }
+}

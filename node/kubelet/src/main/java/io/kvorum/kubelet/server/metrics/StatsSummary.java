@@ -1,0 +1,197 @@
+package io.kvorum.kubelet.server.metrics;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.cri.CriClient;
+import io.kvorum.cri.runtime.Container;
+import io.kvorum.cri.runtime.ContainerState;
+import io.kvorum.cri.runtime.ContainerStats;
+import io.kvorum.cri.runtime.FilesystemUsage;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.csi.VolumeStatistics;
+import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.linux.CgroupDriver;
+import io.kvorum.kubelet.linux.HostInfo;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The body of {@code /stats/summary}: the resource usage of the node, pods and containers. Thread-safe. */
+public final class StatsSummary {
+    private static final String NODE = "";
+
+    private final CriClient cri;
+    private final Supplier<List<Pod>> pods;
+    private final String nodeName;
+    private final NodePaths paths;
+    private final VolumeMetrics volumes;
+    private final CgroupDriver driver;
+    private final HostInfo machine = new HostInfo();
+    private final CgroupReadings cgroups = new CgroupReadings(Path.of("/sys/fs/cgroup"));
+    private final CpuUsage processors = new CpuUsage();
+
+    public StatsSummary(
+            CriClient cri, Supplier<List<Pod>> pods, VolumeMetrics volumes, KubeletConfig config, CgroupDriver driver) {
+        this.driver = driver;
+        this.cri = cri;
+        this.pods = pods;
+        this.volumes = volumes;
+        this.nodeName = config.identity().name();
+        this.paths = config.paths();
+    }
+
+    public ObjectNode at(Instant now) {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        node(root.putObject("node"), now);
+        ArrayNode list = root.putArray("pods");
+        Map<String, FilesystemUsage> written = new HashMap<>();
+        for (ContainerStats stats : cri.containerStats()) {
+            written.put(stats.getAttributes().getId(), stats.getWritableLayer());
+        }
+        List<Pod> present = pods.get();
+        ContainerCgroups places = new ContainerCgroups(cgroups, driver, present);
+        SortedMap<ObjectKey, VolumeStatistics> full = volumes.measure();
+        Map<String, ObjectNode> known = new HashMap<>();
+        Set<String> measured = new HashSet<>(Set.of(NODE));
+        for (Container container : cri.listContainers(Map.of())) {
+            Optional<PodRef> ref = PodLabels.podOf(container.getLabelsMap());
+            if (ref.isPresent() && container.getState() == ContainerState.CONTAINER_RUNNING) {
+                String cgroup = places.of(ref.get(), container.getId());
+                Instant start = Instant.ofEpochSecond(0, container.getCreatedAt());
+                ObjectNode pod = known.computeIfAbsent(ref.get().uid(), uid -> {
+                    String parent = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
+                    measured.add(parent);
+                    return pod(list.addObject(), ref.get(), parent, start, now)
+                            .setAll(network(places.network(ref.get(), cgroup), "eth0", now));
+                });
+                measured.add(cgroup);
+                ObjectNode entry = pod.withArrayProperty("containers").addObject();
+                entry.put("name", container.getMetadata().getName()).put("startTime", start.toString());
+                use(entry, cgroup, start, now);
+                disk(entry.putObject("rootfs"), written.get(container.getId()), now);
+            }
+        }
+        processors.keep(measured);
+        for (Pod pod : present) {
+            @Nullable ObjectNode entry = known.get(pod.getMetadata().getUid());
+            if (entry != null) {
+                entry.set("volume", VolumeSummary.of(pod, full, now));
+            }
+        }
+        return root;
+    }
+
+    private void node(ObjectNode node, Instant now) {
+        Duration uptime = machine.uptime();
+        node.put("nodeName", nodeName).put("startTime", now.minus(uptime).toString());
+        processor(node, NODE, machine.busyNanos(), uptime, now);
+        long used = machine.memoryBytes() - machine.memoryAvailableBytes();
+        node.putObject("memory")
+                .put("time", now.toString())
+                .put("availableBytes", machine.memoryAvailableBytes())
+                .put("usageBytes", used)
+                .put("workingSetBytes", used);
+        List<NetworkReadings> interfaces = ContainerCgroups.network(Path.of("/proc/self/net/dev")).stream()
+                .filter(each -> !each.device().startsWith("veth")) // Each belongs to a pod, which reports it itself.
+                .toList();
+        node.setAll(network(interfaces, machine.defaultInterface(), now));
+        fileSystem(node.putObject("fs"), paths.kubelet(), now);
+        ObjectNode runtime = node.putObject("runtime");
+        ObjectNode images = runtime.putObject("imageFs");
+        fileSystem(images, paths.containerdRoot(), now);
+        cri.imageFilesystems().stream()
+                .findFirst()
+                .ifPresent(usage -> images.put("usedBytes", usage.getUsedBytes().getValue())
+                        .put("inodesUsed", usage.getInodesUsed().getValue()));
+        node.putObject("rlimit")
+                .put("time", now.toString())
+                .put("maxpid", machine.largestPid())
+                .put("curproc", machine.processes());
+    }
+
+    private ObjectNode pod(ObjectNode pod, PodRef ref, String cgroup, Instant start, Instant now) {
+        pod.putObject("podRef")
+                .put("name", ref.name())
+                .put("namespace", ref.namespace())
+                .put("uid", ref.uid());
+        pod.put("startTime", start.toString()).putArray("containers");
+        use(pod, cgroup, start, now);
+        return pod;
+    }
+
+    /** Values that the kernel does not report are omitted. */
+    private void use(ObjectNode entry, String cgroup, Instant start, Instant now) {
+        SortedMap<String, Double> readings = cgroups.of(cgroup);
+        @Nullable Double seconds = readings.get("container_cpu_usage_seconds_total");
+        if (seconds != null) {
+            processor(entry, cgroup, Math.round(seconds * 1e9), Duration.between(start, now), now);
+        }
+        ObjectNode memory = entry.putObject("memory").put("time", now.toString());
+        put(memory, "usageBytes", readings.get("container_memory_usage_bytes"));
+        put(memory, "workingSetBytes", readings.get("container_memory_working_set_bytes"));
+        put(memory, "rssBytes", readings.get("container_memory_rss"));
+    }
+
+    private static void put(ObjectNode target, String name, @Nullable Double value) {
+        if (value != null) {
+            target.put(name, value.longValue());
+        }
+    }
+
+    private void processor(ObjectNode entry, String what, long usedNanos, Duration age, Instant now) {
+        entry.putObject("cpu")
+                .put("time", now.toString())
+                .put("usageNanoCores", processors.nanoCores(what, usedNanos, age, System.nanoTime()))
+                .put("usageCoreNanoSeconds", usedNanos);
+    }
+
+    /** @return nothing, or the field {@code network}: the figures of the main interface, then of each */
+    private static ObjectNode network(List<NetworkReadings> interfaces, String main, Instant now) {
+        ObjectNode holder = JsonNodeFactory.instance.objectNode();
+        if (interfaces.isEmpty()) {
+            return holder;
+        }
+        ObjectNode network = holder.putObject("network").put("time", now.toString());
+        interfaces.stream().filter(each -> each.device().equals(main)).forEach(each -> traffic(network, each));
+        ArrayNode list = network.putArray("interfaces");
+        interfaces.forEach(each -> traffic(list.addObject(), each));
+        return holder;
+    }
+
+    private static void traffic(ObjectNode target, NetworkReadings readings) {
+        target.put("name", readings.device());
+        put(target, "rxBytes", readings.values().get("container_network_receive_bytes_total"));
+        put(target, "rxErrors", readings.values().get("container_network_receive_errors_total"));
+        put(target, "txBytes", readings.values().get("container_network_transmit_bytes_total"));
+        put(target, "txErrors", readings.values().get("container_network_transmit_errors_total"));
+    }
+
+    private void fileSystem(ObjectNode target, Path folder, Instant now) {
+        long capacity = machine.diskBytes(folder);
+        long available = machine.diskAvailableBytes(folder);
+        target.put("time", now.toString())
+                .put("availableBytes", available)
+                .put("capacityBytes", capacity)
+                .put("usedBytes", capacity - available);
+    }
+
+    private void disk(ObjectNode target, @Nullable FilesystemUsage written, Instant now) {
+        fileSystem(target, paths.containerdRoot(), now);
+        target.put("usedBytes", written == null ? 0 : written.getUsedBytes().getValue());
+        target.put("inodesUsed", written == null ? 0 : written.getInodesUsed().getValue());
+    }
+}

@@ -1,0 +1,64 @@
+package io.kvorum.kubelet.server.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cri.CriClient;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.probe.ProbeResults;
+import io.kvorum.kubelet.probe.ProbeResults.Result;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class KubeletMetricsTest {
+    private static final PodRef POD = new PodRef("default", "web", "u1");
+    private static final KubeletConfig.Identity NODE = new KubeletConfig.Identity(
+            "h1", "10.0.0.1", List.of(), "v1.36.0", "", false, new TreeMap<>(), new TreeMap<>(), List.of(), List.of());
+
+    @Test
+    void checksAreCountedAsLongAsTheirPodIsHere() {
+        ProbeResults results = new ProbeResults();
+        try (CriClient unused = new CriClient(Path.of("/nowhere"))) {
+            KubeletMetrics metrics = new KubeletMetrics(
+                    unused, NODE, results, new VolumeMetrics(TreeMap::new, _ -> Optional.empty()), TreeMap::new);
+            results.begin(POD);
+            results.count(new Result(POD, "nginx", "liveness", true));
+            results.count(new Result(POD, "nginx", "liveness", true));
+
+            assertThat(metrics.probes()).isEqualTo("""
+                # TYPE prober_probe_total counter
+                prober_probe_total{container="nginx",namespace="default",pod="web",pod_uid="u1",\
+                probe_type="Liveness",result="successful"} 2
+                """);
+
+            results.end(POD);
+            results.count(new Result(POD, "nginx", "liveness", false));
+            assertThat(metrics.probes()).isEmpty();
+        }
+    }
+
+    @Test
+    void theReachabilityOfOtherNodesIsReported() {
+        try (CriClient unused = new CriClient(Path.of("/nowhere"))) {
+            KubeletMetrics metrics = new KubeletMetrics(
+                    unused,
+                    NODE,
+                    new ProbeResults(),
+                    new VolumeMetrics(TreeMap::new, _ -> Optional.empty()),
+                    () -> new TreeMap<>(Map.of("h2", true, "h3", false)));
+            MetricsText text = new MetricsText();
+
+            metrics.otherNodes(text);
+
+            assertThat(text.toString()).isEqualTo("""
+                # TYPE kvorum_node_answers gauge
+                kvorum_node_answers{node="h2"} 1
+                kvorum_node_answers{node="h3"} 0
+                """);
+        }
+    }
+}

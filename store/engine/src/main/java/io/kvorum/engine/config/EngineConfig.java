@@ -1,0 +1,101 @@
+package io.kvorum.engine.config;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The configuration of the embedded store.
+ *
+ * @param dataFolder contains all data except the Raft log; created if missing
+ * @param quotaBytes the space quota; above it, writes are rejected until data is deleted and compacted. As in etcd, a negative value
+ *     disables it
+ * @param maxRequestBytes the maximum size of a write
+ * @param requestDeadline the timeout of a write or a linearizable read
+ * @param maxWaitingRequests the maximum number of writes in flight
+ * @param maxWaitingBytes the maximum total size of writes in flight
+ * @param maxViews the maximum number of concurrent disk reads
+ * @param historyBytes the size of the event cache for watchers that lag slightly; others read from disk
+ * @param autoCompaction the leader's automatic compaction policy
+ */
+public record EngineConfig(
+        Path dataFolder,
+        long quotaBytes,
+        long maxRequestBytes,
+        Duration requestDeadline,
+        int maxWaitingRequests,
+        long maxWaitingBytes,
+        int maxViews,
+        long historyBytes,
+        AutoCompaction autoCompaction) {
+    private static final long MIB = 1 << 20;
+
+    public EngineConfig {
+        quotaBytes = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes;
+    }
+
+    /** etcd's quota and request size. etcd's timeout is 5 s plus two elections; 10 s allows for slow disks. */
+    public static EngineConfig in(Path dataFolder) {
+        return new EngineConfig(
+                dataFolder,
+                2048 * MIB,
+                3 * MIB / 2,
+                Duration.ofSeconds(10),
+                5000,
+                64 * MIB,
+                64,
+                8 * MIB,
+                AutoCompaction.NONE);
+    }
+
+    public EngineConfig withQuotaBytes(long bytes) {
+        return new EngineConfig(
+                dataFolder,
+                bytes,
+                maxRequestBytes,
+                requestDeadline,
+                maxWaitingRequests,
+                maxWaitingBytes,
+                maxViews,
+                historyBytes,
+                autoCompaction);
+    }
+
+    public EngineConfig withRequestDeadline(Duration deadline) {
+        return new EngineConfig(
+                dataFolder,
+                quotaBytes,
+                maxRequestBytes,
+                deadline,
+                maxWaitingRequests,
+                maxWaitingBytes,
+                maxViews,
+                historyBytes,
+                autoCompaction);
+    }
+
+    public EngineConfig withHistoryBytes(long bytes) {
+        return new EngineConfig(
+                dataFolder,
+                quotaBytes,
+                maxRequestBytes,
+                requestDeadline,
+                maxWaitingRequests,
+                maxWaitingBytes,
+                maxViews,
+                bytes,
+                autoCompaction);
+    }
+
+    public EngineConfig withAutoCompaction(AutoCompaction compaction) {
+        return new EngineConfig(
+                dataFolder,
+                quotaBytes,
+                maxRequestBytes,
+                requestDeadline,
+                maxWaitingRequests,
+                maxWaitingBytes,
+                maxViews,
+                historyBytes,
+                compaction);
+    }
+}

@@ -1,0 +1,144 @@
+package io.kvorum.engine.entry;
+
+import io.kvorum.model.Bytes;
+import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.Member;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The version of entries and apply rules that all members support. A member stops at an entry that it does not know, so a newer kind is
+ * proposed only from the cluster version that introduced it. The leader raises the version through the log. Thread-safe.
+ */
+public final class ClusterVersion implements AutoCloseable {
+    static final long FIRST = 1;
+    public static final long ETCD_TXN_RULES = 2;
+    /** Also the first version that is recorded in the log. */
+    public static final long ENTRY_CHECKSUMS = 3;
+
+    static final long SUPPORTED = ENTRY_CHECKSUMS;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterVersion.class);
+    /** Version 1 treats it as a future revision and sends an empty response. Later versions send their version minus one. */
+    private static final long QUESTION = Long.MAX_VALUE;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final Supplier<List<OptionalLong>> others;
+    private final LongSupplier recorded;
+    private final LongConsumer raise;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    /** The lowest version that a member reported. Versions 1 and 2 ignore the recorded one, and may run after it was raised. */
+    private volatile long reported = FIRST;
+
+    /**
+     * @param others queries the version of each other member; empty for one that does not respond
+     * @param raise proposes a version if this member is the leader
+     */
+    public ClusterVersion(Supplier<List<OptionalLong>> others, LongSupplier recorded, LongConsumer raise) {
+        this.others = others;
+        this.recorded = recorded;
+        this.raise = raise;
+    }
+
+    public static List<OptionalLong> ofOtherMembers(ReplicatedLog log) {
+        return log.members().stream()
+                .map(Member::id)
+                .filter(member -> !member.equals(log.self()))
+                .map(member -> ask(question -> log.ask(member, question, TIMEOUT)))
+                .toList();
+    }
+
+    static OptionalLong ask(UnaryOperator<Bytes> member) {
+        var question = new ByteWriter(16);
+        question.number(QUESTION);
+        try {
+            Bytes answer = member.apply(question.toBytes());
+            return OptionalLong.of(answer.isEmpty() ? FIRST : new ByteReader(answer).number() + 1);
+        } catch (LogUnavailable _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Returns empty for another type of query. */
+    public static Optional<Bytes> answer(Bytes question) {
+        if (new ByteReader(question).number() != QUESTION) {
+            return Optional.empty();
+        }
+        var answer = new ByteWriter(16);
+        answer.number(SUPPORTED - 1);
+        return Optional.of(answer.toBytes());
+    }
+
+    /** The reason why this release cannot use data of that version, if there is one. */
+    public static Optional<String> problemWith(long version) {
+        return version <= SUPPORTED
+                ? Optional.empty()
+                : Optional.of(("the cluster version is %d, and this release supports up to %d; upgrade this server,"
+                                + " or restore a snapshot to roll back")
+                        .formatted(version, SUPPORTED));
+    }
+
+    /** Queries the members every few seconds, until the cluster has this release's version. */
+    public void start() {
+        Thread.ofVirtual().name("cluster-version").start(() -> {
+            try {
+                while (current() < SUPPORTED && !closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                    update();
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    void update() {
+        try {
+            List<OptionalLong> versions = others.get();
+            if (recorded.getAsLong() < SUPPORTED && areAllAtLeast(SUPPORTED, versions)) {
+                raise.accept(SUPPORTED);
+            }
+            reported = versions.stream().flatMapToLong(OptionalLong::stream).reduce(SUPPORTED, Math::min);
+            if (current() == SUPPORTED) {
+                LOG.atInfo().addKeyValue("version", SUPPORTED).log("the cluster version matches this release");
+            }
+        } catch (StoreException | LogUnavailable e) {
+            LOG.atDebug().setCause(e).log("failed to update the cluster version");
+        }
+    }
+
+    public long current() {
+        return Math.clamp(recorded.getAsLong(), FIRST, reported);
+    }
+
+    /** Queries the members if the version is not recorded yet, which may take seconds. */
+    public boolean isSupportedByAll(long version) {
+        try {
+            return current() >= version || areAllAtLeast(version, others.get());
+        } catch (LogUnavailable _) {
+            return false;
+        }
+    }
+
+    private static boolean areAllAtLeast(long version, List<OptionalLong> versions) {
+        return versions.stream().allMatch(each -> each.orElse(FIRST) >= version);
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

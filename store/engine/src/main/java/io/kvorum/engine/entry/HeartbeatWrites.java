@@ -1,0 +1,27 @@
+package io.kvorum.engine.entry;
+
+import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.Applied;
+import io.kvorum.mvcc.Command;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the periodic writes of an idle Kubernetes cluster, whose flush to the database file may be delayed for longer. */
+public final class HeartbeatWrites {
+    /** Kubelets and leader elections renew Leases, and kubelets repeat their Node's status. */
+    private static final List<Bytes> PREFIXES =
+            List.of(Bytes.utf8("/registry/leases/"), Bytes.utf8("/registry/minions/"));
+
+    private HeartbeatWrites() {}
+
+    public static boolean includes(Command command, @Nullable Applied applied) {
+        if (command instanceof Command.Transact) {
+            return applied == null
+                    || applied.events().stream()
+                            .map(event -> event.now())
+                            .allMatch(now -> now.version() > 1
+                                    && PREFIXES.stream().anyMatch(now.key().bytes()::startsWith));
+        }
+        return command instanceof Command.LeaseCheckpoint || command instanceof Command.Compact;
+    }
+}

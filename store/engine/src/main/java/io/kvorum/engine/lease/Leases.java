@@ -1,0 +1,164 @@
+package io.kvorum.engine.lease;
+
+import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.engine.request.Proposer;
+import io.kvorum.engine.request.Quota;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.model.Key;
+import io.kvorum.mvcc.Command;
+import io.kvorum.mvcc.Lease;
+import io.kvorum.mvcc.LeaseId;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.Fence;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The lease API of the store. Thread-safe; calls block and throw a {@link StoreException} on failure. */
+public final class Leases {
+    /** etcd's minimum with its default election timeout. */
+    private static final long LEAST_SECONDS = 2;
+
+    private static final int ANSWER_SECONDS = 5;
+
+    private final Proposer proposer;
+    private final LeaseExpiry clock;
+    private final CurrentReplica currentReplica;
+    private final Quota quota;
+    private final Predicate<Fence> stillLeads;
+    private final ForwardedRenewals forwarded;
+    private final long leastSeconds;
+
+    /** @param stillLeads confirms with a quorum that this member was still the leader at the time of the call */
+    public Leases(
+            Proposer proposer,
+            LeaseExpiry clock,
+            CurrentReplica currentReplica,
+            Quota quota,
+            Predicate<Fence> stillLeads,
+            ReplicatedLog log) {
+        this.proposer = proposer;
+        this.clock = clock;
+        this.currentReplica = currentReplica;
+        this.quota = quota;
+        this.stillLeads = stillLeads;
+        this.forwarded = ForwardedRenewals.of(log);
+        this.leastSeconds = leastSeconds(log.electionTimeout());
+    }
+
+    /** As in etcd: 1.5 election timeouts, rounded up, so that there is time to renew after a leader change. */
+    private static long leastSeconds(Duration electionTimeout) {
+        long millis = electionTimeout.toMillis() * 3 / 2;
+        return Math.max(LEAST_SECONDS, Math.ceilDiv(millis, 1000));
+    }
+
+    /** @return the granted TTL, which may be longer than requested */
+    public long grant(LeaseId id, long ttlSeconds, AuthCheck allowance) {
+        quota.refuseWhenFull();
+        long granted = Math.max(leastSeconds, ttlSeconds);
+        proposer.propose(allowance.of(new Command.LeaseGrant(id, granted)), null);
+        return granted;
+    }
+
+    /** Revokes the lease and deletes its keys. */
+    public void revoke(LeaseId id, AuthCheck allowance) {
+        proposer.propose(allowance.of(new Command.LeaseRevoke(id)), null);
+    }
+
+    /**
+     * Renews the lease. The leader does so in memory and confirms its leadership, because a new leader would already be counting from
+     * its election. A follower forwards the renewal, and uses the log if that fails.
+     *
+     * @return the full TTL
+     * @throws StoreException.LeaseNotFound if the lease does not exist or has expired
+     */
+    public long keepAlive(LeaseId id) {
+        Lease lease = currentReplica.get().lease(id);
+        if (lease == null) {
+            throw new StoreException.LeaseNotFound();
+        }
+        boolean isKnownShorter = lease.remainingSeconds() != 0;
+        Fence fence = clock.fence();
+        if (fence != null && !clock.renew(id)) {
+            throw new StoreException.LeaseNotFound();
+        }
+        if (isKnownShorter || !(fence == null ? forwarded.renewAtLeader(id) : stillLeads.test(fence))) {
+            proposer.propose(new Command.LeaseCheckpoint(id, 0), null);
+        }
+        return lease.ttlSeconds();
+    }
+
+    /** Renews a lease for a follower. Returns false if that needs the log. */
+    public boolean renewInMemory(LeaseId id) {
+        Lease lease = currentReplica.get().lease(id);
+        Fence fence = clock.fence();
+        try {
+            return lease != null
+                    && lease.remainingSeconds() == 0
+                    && fence != null
+                    && clock.renew(id)
+                    && stillLeads.test(fence);
+        } catch (StoreException _) {
+            return false;
+        }
+    }
+
+    /**
+     * The state of a lease. Only the leader has the remaining TTL, so a follower first requests a checkpoint.
+     *
+     * @throws StoreException.LeaseNotFound if the lease does not exist
+     */
+    public State state(LeaseId id) {
+        Lease lease = currentReplica.get().lease(id);
+        if (lease == null) {
+            throw new StoreException.LeaseNotFound();
+        }
+        if (!clock.isLeading()) {
+            askLeader(id);
+        }
+        long left = clock.remainingSeconds(id).orElse(lease.ttlSeconds());
+        return new State(lease.ttlSeconds(), left, currentReplica.get().mvcc().keysOf(id));
+    }
+
+    private void askLeader(LeaseId id) {
+        CountDownLatch told = clock.ask(id);
+        try {
+            // a leader that was just elected may miss a request
+            for (int second = 0; second < ANSWER_SECONDS; second++) {
+                proposer.propose(new Command.LeaseProbe(id), null);
+                if (told.await(1, TimeUnit.SECONDS)) {
+                    return;
+                }
+            }
+            throw new StoreException.TimedOut("a lease request to the leader", Duration.ofSeconds(ANSWER_SECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.OutcomeUnknown("interrupted while waiting");
+        }
+    }
+
+    /** All leases, ordered by expiry time. */
+    public List<LeaseId> all() {
+        return currentReplica.get().leases().stream()
+                .sorted(Comparator.comparingLong(
+                        lease -> clock.remainingSeconds(lease.id()).orElse(Long.MAX_VALUE)))
+                .map(Lease::id)
+                .toList();
+    }
+
+    /** The keys attached to the lease. */
+    public List<Key> keysOf(LeaseId id) {
+        return currentReplica.get().mvcc().keysOf(id);
+    }
+
+    /** The TTL of a lease and its keys, in order. */
+    public record State(long grantedSeconds, long remainingSeconds, List<Key> keys) {
+        public State {
+            keys = List.copyOf(keys);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.kvorum.engine.member;
+
+import io.kvorum.mvcc.MemberRecord;
+import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberId;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.Fence;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Promotes learners that were added as voting members once they have caught up. Adds a member again if the leader failed in the middle
+ * of its promotion. Runs on a dedicated thread; a follower only observes, so that it can take over when it becomes the leader.
+ */
+public final class LearnerPromoter implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(LearnerPromoter.class);
+    private static final Duration LOOK = Duration.ofMillis(100);
+    /** The polling interval of a follower, long enough to have no noticeable cost. */
+    private static final Duration NAP = Duration.ofSeconds(1);
+
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final ReplicatedLog log;
+    private final Supplier<List<MemberRecord>> records;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+    /** The members that were seen waiting for promotion. */
+    private final Set<MemberId> learners = new HashSet<>();
+
+    private volatile boolean isLeading;
+
+    public LearnerPromoter(ReplicatedLog log, Supplier<List<MemberRecord>> records) {
+        this.log = log;
+        this.records = records;
+        this.thread = Thread.ofVirtual().name("learner-promoter").start(this::run);
+    }
+
+    public void leadership(@Nullable Fence fence) {
+        isLeading = fence != null;
+    }
+
+    private void run() {
+        try {
+            while (!closed.await((isLeading ? LOOK : NAP).toMillis(), TimeUnit.MILLISECONDS)) {
+                look();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look() {
+        for (MemberRecord record : records.get()) {
+            if (record.isVoteDue()) {
+                try {
+                    lookAfter(record);
+                } catch (LogUnavailable | IllegalArgumentException e) {
+                    logger.atDebug()
+                            .addKeyValue("member", Long.toHexString(record.id()))
+                            .addKeyValue("reason", e.getMessage())
+                            .log("cannot promote the learner yet");
+                }
+            }
+        }
+    }
+
+    private void lookAfter(MemberRecord record) {
+        MemberId id = new MemberId(record.id());
+        Optional<Member> known =
+                log.members().stream().filter(one -> one.id().equals(id)).findFirst();
+        if (known.isPresent() && known.get().isLearner()) {
+            learners.add(id);
+        }
+        if (!isLeading) {
+            return;
+        }
+        if (known.isEmpty()) {
+            if (!learners.contains(id)) {
+                return; // the record is outdated, for example from a restored snapshot
+            }
+            InetSocketAddress address = PeerUrls.address(record.peerUrls());
+            log.addLearner(new Member(id, address, true), PATIENCE);
+        } else if (known.get().isLearner()
+                && log.progress(id, LOOK.multipliedBy(5)).isCaughtUp()) {
+            log.promote(id, PATIENCE);
+            logger.atInfo().addKeyValue("member", id).log("promoted the learner to a voting member");
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        thread.interrupt();
+    }
+}

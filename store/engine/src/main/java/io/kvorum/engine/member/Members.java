@@ -1,0 +1,255 @@
+package io.kvorum.engine.member;
+
+import io.kvorum.engine.request.Proposer;
+import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.mvcc.Command;
+import io.kvorum.mvcc.MemberRecord;
+import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberId;
+import io.kvorum.raft.Progress;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.StoreException;
+import io.kvorum.store.StoreException.MembersRefused;
+import io.kvorum.store.StoreException.MembersRefused.Reason;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster membership API. Any member accepts changes and forwards them to the leader, which runs them one at a time. Thread-safe;
+ * calls block.
+ *
+ * <p>A member gets a vote only when it has caught up, even if it was added as a voting member, as by etcd's {@code member add}. Until
+ * then it is a Raft learner, which does not affect the quorum, but is listed as an unstarted voting member. The leader promotes it
+ * automatically.
+ */
+public final class Members {
+    /** The timeout of a membership change, which waits for the new member or for a quorum without it. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final Duration QUESTION = Duration.ofSeconds(3);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+    private static final Logger logger = LoggerFactory.getLogger(Members.class);
+
+    private final ReplicatedLog log;
+    private final CurrentReplica currentReplica;
+    private final Proposer proposer;
+
+    public Members(ReplicatedLog log, CurrentReplica currentReplica, Proposer proposer) {
+        this.log = log;
+        this.currentReplica = currentReplica;
+        this.proposer = proposer;
+    }
+
+    /** In the order of their ids. */
+    public List<ClusterMember> all() {
+        List<MemberRecord> records = currentReplica.get().mvcc().members();
+        List<ClusterMember> members = new ArrayList<>();
+        for (Member member : log.members()) {
+            MemberRecord record = record(records, member.id()).orElseGet(() -> unnamed(member));
+            members.add(clusterMember(record, member.isLearner() && !record.isVoteDue()));
+        }
+        for (MemberRecord record :
+                records) { // during a promotion, the member is briefly absent from the Raft configuration
+            if (record.isVoteDue()
+                    && members.stream().noneMatch(member -> member.id().value() == record.id())) {
+                members.add(clusterMember(record, false));
+            }
+        }
+        members.sort(Comparator.comparing(member -> member.id().value(), Long::compareUnsigned));
+        return members;
+    }
+
+    private static Optional<MemberRecord> record(List<MemberRecord> records, MemberId id) {
+        return records.stream().filter(one -> one.id() == id.value()).findFirst();
+    }
+
+    private static ClusterMember clusterMember(MemberRecord record, boolean isLearner) {
+        return new ClusterMember(
+                new MemberId(record.id()), record.name(), record.peerUrls(), record.clientUrls(), isLearner);
+    }
+
+    private static MemberRecord unnamed(Member member) {
+        InetSocketAddress address = member.peerAddress();
+        String host = address.getHostString();
+        String url = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+        return new MemberRecord(member.id().value(), "", List.of(url), List.of());
+    }
+
+    /** Deletes the records of other members after a reset, because they would add those members again. */
+    public void forgetOthers() {
+        for (MemberRecord record : currentReplica.get().mvcc().members()) {
+            if (record.id() != log.self().value()) {
+                proposer.propose(new Command.ForgetMember(record.id()), null);
+            }
+        }
+    }
+
+    /** Publishes this member's name and URLs. */
+    public void describeSelf(String name, List<String> peerUrls, List<String> clientUrls) {
+        List<MemberRecord> records = currentReplica.get().mvcc().members();
+        boolean isVoteDue =
+                record(records, log.self()).map(MemberRecord::isVoteDue).orElse(false);
+        MemberRecord self = new MemberRecord(log.self().value(), name, peerUrls, clientUrls, isVoteDue);
+        if (!records.contains(self)) {
+            proposer.propose(new Command.DescribeMember(self), null);
+        }
+    }
+
+    /** Adds a learner, which has no vote until it is promoted. */
+    public ClusterMember add(MemberId id, List<String> peerUrls) {
+        return add(id, peerUrls, true);
+    }
+
+    /** Adds a member. Unless it is added as a learner, it is promoted automatically once it has caught up. */
+    public ClusterMember add(MemberId id, List<String> peerUrls, boolean asLearner) {
+        InetSocketAddress address = PeerUrls.address(peerUrls);
+        if (all().stream().anyMatch(member -> !disjoint(member.peerUrls(), peerUrls))) {
+            throw new MembersRefused(
+                    Reason.ADDRESS_TAKEN, "a member uses one of the peer URLs " + peerUrls + " already");
+        }
+        change(() -> log.addLearner(new Member(id, address, true), PATIENCE), Reason.UNAVAILABLE);
+        MemberRecord record = new MemberRecord(id.value(), "", peerUrls, List.of(), !asLearner);
+        proposer.propose(new Command.DescribeMember(record), null);
+        return clusterMember(record, asLearner);
+    }
+
+    /** The replication progress of a member; empty if it does not respond. */
+    public Optional<Progress> progress(MemberId id) {
+        member(id);
+        try {
+            return Optional.of(log.progress(id, QUESTION));
+        } catch (LogUnavailable e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Waits until a learner, which need not be running yet, may be promoted. Returns false on timeout. */
+    public boolean awaitCaughtUp(MemberId id, Duration patience) {
+        member(id);
+        try {
+            log.awaitCaughtUp(id, patience);
+            return true;
+        } catch (LogUnavailable e) {
+            return false;
+        } catch (IllegalArgumentException e) {
+            throw new MembersRefused(Reason.NOT_FOUND, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Waits until a member is a voter in this member's log, and returns false on timeout. A joining member calls it for itself, because
+     * its store is empty before that.
+     */
+    public boolean awaitVote(MemberId id, Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        while (log.members().stream().noneMatch(one -> one.id().equals(id) && !one.isLearner())) {
+            if (System.nanoTime() - end > 0) {
+                return false;
+            }
+            try {
+                Thread.sleep(LOOK_AGAIN);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean disjoint(List<String> some, List<String> others) {
+        return some.stream().noneMatch(others::contains);
+    }
+
+    /** Promotes a learner to a voter. */
+    public void promote(MemberId id) {
+        ClusterMember member = member(id);
+        if (!member.isLearner()) {
+            throw new MembersRefused(Reason.NOT_A_LEARNER, "member " + id + " is not a learner");
+        }
+        change(() -> log.promote(id, PATIENCE), Reason.LEARNER_NOT_READY);
+    }
+
+    /**
+     * Deletes the member's record first. A failure then leaves a member without a name, which can be removed again, whereas a leftover
+     * record would add a member that awaits promotion again.
+     */
+    public void remove(MemberId id) {
+        member(id);
+        Optional<MemberRecord> record = record(currentReplica.get().mvcc().members(), id);
+        if (record.isPresent()) {
+            proposer.propose(new Command.ForgetMember(id.value()), null);
+        }
+        try {
+            change(() -> log.remove(id, PATIENCE), Reason.UNAVAILABLE);
+        } catch (MembersRefused e) {
+            record.ifPresent(this::describeAgain);
+            throw e;
+        }
+    }
+
+    private void describeAgain(MemberRecord record) {
+        try {
+            proposer.propose(new Command.DescribeMember(record), null);
+        } catch (StoreException e) {
+            logger.atWarn()
+                    .addKeyValue("member", Long.toHexString(record.id()))
+                    .setCause(e)
+                    .log("failed to restore the name of a member after its removal failed; restart that member");
+        }
+    }
+
+    /** Changes the member's address; its ID stays the same. */
+    public void update(MemberId id, List<String> peerUrls) {
+        ClusterMember member = member(id);
+        InetSocketAddress address = PeerUrls.address(peerUrls);
+        boolean isTaken =
+                all().stream().anyMatch(other -> !other.id().equals(id) && !disjoint(other.peerUrls(), peerUrls));
+        if (isTaken) {
+            throw new MembersRefused(
+                    Reason.ADDRESS_TAKEN, "another member uses one of the peer URLs " + peerUrls + " already");
+        }
+        change(() -> log.update(id, address, PATIENCE), Reason.UNAVAILABLE);
+        boolean isVoteDue = record(currentReplica.get().mvcc().members(), id)
+                .map(MemberRecord::isVoteDue)
+                .orElse(false);
+        proposer.propose(
+                new Command.DescribeMember(
+                        new MemberRecord(id.value(), member.name(), peerUrls, member.clientUrls(), isVoteDue)),
+                null);
+    }
+
+    /**
+     * Disaster recovery: makes this member the only member of a new cluster, without a quorum. The others must be stopped and must
+     * rejoin. Writes that this member has not received are lost.
+     */
+    public void resetToSelf(long newClusterId, Duration patience) {
+        change(() -> log.resetToSelf(newClusterId, patience), Reason.UNAVAILABLE);
+        for (MemberRecord record : currentReplica.get().mvcc().members()) {
+            if (record.id() != log.self().value()) {
+                proposer.propose(new Command.ForgetMember(record.id()), null);
+            }
+        }
+    }
+
+    private ClusterMember member(MemberId id) {
+        return all().stream()
+                .filter(one -> one.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new MembersRefused(Reason.NOT_FOUND, "there is no member " + id));
+    }
+
+    private static void change(Runnable change, Reason reason) {
+        try {
+            change.run();
+        } catch (LogUnavailable | IllegalArgumentException e) {
+            throw new MembersRefused(reason, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.kvorum.engine.member;
+
+import io.kvorum.store.StoreException.MembersRefused;
+import io.kvorum.store.StoreException.MembersRefused.Reason;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Validates peer URLs by etcd's rules. Stateless. */
+final class PeerUrls {
+    private static final String FORM = "; use the form https://10.0.0.2:2380";
+
+    private PeerUrls() {}
+
+    /**
+     * The address of the first URL.
+     *
+     * @throws MembersRefused if a URL is not a valid peer URL
+     */
+    static InetSocketAddress address(List<String> urls) {
+        if (urls.isEmpty()) {
+            throw refused("a member needs a peer URL" + FORM);
+        }
+        return urls.stream().map(PeerUrls::address).toList().getFirst();
+    }
+
+    private static InetSocketAddress address(String url) {
+        try {
+            URI parsed = new URI(url.strip());
+            String scheme = String.valueOf(parsed.getScheme());
+            if (!scheme.equals("http") && !scheme.equals("https")) {
+                throw refused("the peer URL " + url + " must use http or https" + FORM);
+            }
+            String path = String.valueOf(parsed.getRawPath());
+            if (!path.isEmpty() && !path.equals("/")) {
+                throw refused("the peer URL " + url + " must not have a path" + FORM);
+            }
+            return address(url, parsed.getRawAuthority());
+        } catch (URISyntaxException e) {
+            throw refused("the peer URL " + url + " is invalid: " + e.getMessage() + FORM);
+        }
+    }
+
+    /** Does not use the URI's host, which rejects names with underscores. */
+    private static InetSocketAddress address(String url, @Nullable String authority) {
+        int colon = authority == null ? -1 : authority.lastIndexOf(':');
+        if (authority == null || colon < 1 || authority.endsWith("]")) {
+            throw refused("the peer URL " + url + " must have a host and a port" + FORM);
+        }
+        String host = authority.substring(0, colon).replace("[", "").replace("]", "");
+        try {
+            return new InetSocketAddress(host, Integer.parseInt(authority.substring(colon + 1)));
+        } catch (IllegalArgumentException e) {
+            throw refused("the peer URL " + url + " must have a port from 0 to 65535" + FORM);
+        }
+    }
+
+    private static MembersRefused refused(String why) {
+        return new MembersRefused(Reason.BAD_ADDRESS, why);
+    }
+}

@@ -1,0 +1,5 @@
+/** Adds, promotes and removes cluster members. */
+@NullMarked
+package io.kvorum.engine.member;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,145 @@
+package io.kvorum.engine.request;
+
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.entry.ClusterVersion;
+import io.kvorum.engine.entry.Entry;
+import io.kvorum.engine.entry.EntryCodec;
+import io.kvorum.engine.state.Health;
+import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.Applied;
+import io.kvorum.mvcc.Command;
+import io.kvorum.mvcc.Outcome;
+import io.kvorum.raft.Proposal;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.Fence;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Proposes commands to the Raft log and reports when this member has applied them. Thread-safe. */
+public final class Proposer {
+    private final EngineConfig config;
+    private final ReplicatedLog log;
+    private final InstantSource clock;
+    private final Parts parts;
+
+    public Proposer(EngineConfig config, ReplicatedLog log, InstantSource clock, Parts parts) {
+        this.config = config;
+        this.log = log;
+        this.clock = clock;
+        this.parts = parts;
+    }
+
+    /** The proposer's dependencies. */
+    public record Parts(Health health, Waiters waiters, Quorum quorum, ClusterVersion clusterVersion) {}
+
+    /**
+     * Proposes a command and waits until it is applied.
+     *
+     * @throws StoreException if the command was rejected or its outcome is unknown
+     */
+    public Applied propose(Command command, @Nullable Fence fence) {
+        Duration deadline = config.requestDeadline();
+        try (Waiters.Waiter waiter = enter(command, fence)) {
+            ProposalResult result = waiter.await().orElseThrow(() -> timedOut(deadline));
+            return judged(result, fence);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.OutcomeUnknown("interrupted while waiting");
+        }
+    }
+
+    /**
+     * Does not block. The future completes, possibly with a {@link StoreException}, on a thread of the log, which must not be blocked.
+     *
+     * @throws StoreException if the command is rejected immediately
+     */
+    public CompletableFuture<Applied> proposeWithoutWaiting(Command command) {
+        Duration deadline = config.requestDeadline();
+        Waiters.Waiter waiter = enter(command, null);
+        return waiter.result().handle((result, late) -> {
+            waiter.close();
+            if (late != null) {
+                throw timedOut(deadline);
+            }
+            return judged(result, null);
+        });
+    }
+
+    private static StoreException timedOut(Duration deadline) {
+        return new StoreException.TimedOut("a write", deadline);
+    }
+
+    /** The caller closes the waiter once it knows the result. */
+    private Waiters.Waiter enter(Command command, @Nullable Fence fence) {
+        parts.health().refuseWritesUnlessServing();
+        Entry.Id id = parts.waiters().nextId();
+        Bytes entry = EntryCodec.encode(
+                new Entry(id, clock.instant(), fence == null ? 0 : fence.term(), command),
+                parts.clusterVersion().current() >= ClusterVersion.ENTRY_CHECKSUMS);
+        if (entry.length() > config.maxRequestBytes()) {
+            throw new StoreException.TooLarge(entry.length(), config.maxRequestBytes());
+        }
+        refuseUnreadable(entry);
+        Waiters.Waiter waiter = parts.waiters().enter(id, entry);
+        try {
+            log.propose(waiter);
+        } catch (RuntimeException e) {
+            waiter.close();
+            throw e;
+        }
+        // A stop between the check above and the registration would miss this waiter.
+        parts.health().stopReason().ifPresent(reason -> parts.waiters().answer(id, new ProposalResult.Lost(reason)));
+        return waiter;
+    }
+
+    /** Once in the log, an entry that no member can read would stop all of them. */
+    private static void refuseUnreadable(Bytes entry) {
+        try {
+            EntryCodec.decode(entry);
+        } catch (EntryCodec.Unreadable e) {
+            throw new StoreException.Invalid("the datastore cannot encode the request: " + e.getMessage());
+        }
+    }
+
+    private Applied judged(ProposalResult result, @Nullable Fence fence) {
+        return switch (result) {
+            case ProposalResult.Done done -> {
+                if (done.applied().outcome() instanceof Outcome.Refused refused) {
+                    throw exception(refused);
+                }
+                yield done.applied();
+            }
+            case ProposalResult.Deposed deposed ->
+                throw new StoreException.Deposed(fence == null ? new Fence(0) : fence, deposed.term());
+            case ProposalResult.Refused refused -> throw exception(refused.refusal());
+            case ProposalResult.Lost lost -> throw new StoreException.OutcomeUnknown(lost.reason());
+        };
+    }
+
+    private StoreException exception(Proposal.Refusal refusal) {
+        return switch (refusal) {
+            case Proposal.Refusal.NoLeader ignored ->
+                new StoreException.NoQuorum(parts.quorum().lost());
+            case Proposal.Refusal.Busy ignored -> new StoreException.Busy();
+            case Proposal.Refusal.Unknown unknown -> new StoreException.OutcomeUnknown(unknown.reason());
+            case Proposal.Refusal.DiskFull full -> new StoreException.DiskFull(full.reason());
+            case Proposal.Refusal.Stopped stopped -> new StoreException.Stopped(stopped.reason());
+        };
+    }
+
+    private StoreException exception(Outcome.Refused refused) {
+        return switch (refused) {
+            case Outcome.RevisionCompacted compacted -> new StoreException.Compacted(compacted.compacted());
+            case Outcome.RevisionInFuture future -> new StoreException.FutureRevision(future.asked(), future.newest());
+            case Outcome.LeaseMissing ignored -> new StoreException.LeaseNotFound();
+            case Outcome.LeaseExists ignored -> new StoreException.LeaseExists();
+            case Outcome.Malformed malformed -> new StoreException.Invalid(malformed.reason());
+            case Outcome.NoSpace ignored -> new StoreException.Full(config.quotaBytes(), config.quotaBytes());
+            case Outcome.Corrupt ignored -> new StoreException.Corrupt();
+            case Outcome.AuthRefused auth -> new StoreException.AuthRefused(auth.problem());
+        };
+    }
+}

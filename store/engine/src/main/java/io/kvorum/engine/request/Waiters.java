@@ -1,0 +1,157 @@
+package io.kvorum.engine.request;
+
+import io.kvorum.engine.entry.Entry;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.LazyTimer;
+import io.kvorum.raft.Proposal;
+import io.kvorum.raft.Proposal.Refusal;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The requests of this member that wait for their entries. Bounded: when full, new requests are rejected as busy. Thread-safe. */
+public final class Waiters {
+    private final Map<Long, Waiter> waiting = new ConcurrentHashMap<>();
+    private final long run = UUID.randomUUID().getMostSignificantBits();
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicBoolean expiring = new AtomicBoolean();
+    private final LazyTimer timer = new LazyTimer();
+    private final int mostWaiting;
+    private final long mostBytes;
+    private final Duration patience;
+
+    /** @param patience the timeout of each waiter */
+    public Waiters(int mostWaiting, long mostBytes, Duration patience) {
+        this.patience = patience;
+        this.mostWaiting = mostWaiting;
+        this.mostBytes = mostBytes;
+    }
+
+    public Entry.Id nextId() {
+        return new Entry.Id(run, lastNumber.incrementAndGet());
+    }
+
+    /** @throws StoreException.Busy if too many requests are in flight */
+    public Waiter enter(Entry.Id id, Bytes entry) {
+        Waiter waiter = new Waiter(id.number(), entry);
+        int countNow = count.incrementAndGet();
+        long bytesNow = bytes.addAndGet(entry.length());
+        if (countNow > mostWaiting || bytesNow > mostBytes) {
+            giveBack(entry);
+            throw new StoreException.Busy();
+        }
+        waiting.put(id.number(), waiter);
+        return waiter;
+    }
+
+    private void giveBack(Bytes entry) {
+        count.decrementAndGet();
+        bytes.addAndGet(-entry.length());
+    }
+
+    public boolean isAwaited(Entry.Id id) {
+        return id.run() == run && waiting.containsKey(id.number());
+    }
+
+    public void answer(Entry.Id id, ProposalResult result) {
+        if (id.run() == run) {
+            Waiter waiter = waiting.get(id.number());
+            if (waiter != null) {
+                waiter.result.complete(result);
+            }
+        }
+    }
+
+    public void loseAll(String reason) {
+        waiting.values().forEach(waiter -> waiter.result.complete(new ProposalResult.Lost(reason)));
+    }
+
+    /** Checks all waiters periodically, because a timer for each would wake a thread twice per write. */
+    private void expireSoon() {
+        if (expiring.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(patience.toNanos() / 10, TimeUnit.NANOSECONDS)
+                    .execute(this::expire);
+        }
+    }
+
+    private void expire() {
+        expiring.set(false);
+        boolean more = false;
+        for (Waiter waiter : waiting.values()) {
+            more |= waiter.expire();
+        }
+        if (more) {
+            expireSoon();
+        }
+    }
+
+    /** One waiting request and its entry. */
+    public final class Waiter implements Proposal, AutoCloseable {
+        private final long number;
+        private final Bytes entry;
+        private final CompletableFuture<ProposalResult> result = new CompletableFuture<>();
+        private final long begunNanos = System.nanoTime();
+        /** True if a thread blocks on this waiter and enforces the timeout itself. */
+        private volatile boolean hasThread = true;
+
+        private Waiter(long number, Bytes entry) {
+            this.number = number;
+            this.entry = entry;
+        }
+
+        @Override
+        public Bytes entry() {
+            return entry;
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            result.complete(new ProposalResult.Refused(refusal));
+        }
+
+        /** Empty when there was no result in time. */
+        Optional<ProposalResult> await() throws InterruptedException {
+            try {
+                return Optional.of(timer.await(result, patience));
+            } catch (TimeoutException e) {
+                return Optional.empty();
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("a result future must not complete exceptionally", e);
+            }
+        }
+
+        /** Completes with a {@link TimeoutException} at the timeout, or up to 10% later. */
+        CompletableFuture<ProposalResult> result() {
+            hasThread = false;
+            expireSoon();
+            return result;
+        }
+
+        /** True while there is more to wait for. */
+        private boolean expire() {
+            if (!hasThread && System.nanoTime() - begunNanos > patience.toNanos()) {
+                result.completeExceptionally(new TimeoutException());
+            }
+            return !hasThread && !result.isDone();
+        }
+
+        @Override
+        public void close() {
+            if (waiting.remove(number) != null) {
+                giveBack(entry);
+            }
+        }
+    }
+}

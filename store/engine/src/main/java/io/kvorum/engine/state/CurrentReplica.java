@@ -1,0 +1,158 @@
+package io.kvorum.engine.state;
+
+import io.kvorum.backend.Backend;
+import io.kvorum.backend.BackendException;
+import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.files.Directories;
+import io.kvorum.raft.DurationHistogram;
+import io.kvorum.raft.LogPosition;
+import io.kvorum.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds the current replica. The Raft log's thread replaces it when a snapshot is received; any thread may read it. */
+public final class CurrentReplica implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CurrentReplica.class);
+
+    private static final int MOST_HOLDS = 64;
+
+    private final Semaphore holds = new Semaphore(MOST_HOLDS);
+    private final DataDirectory data;
+    private final EngineConfig config;
+    private final Replica.Monitoring monitoring;
+    private volatile Replica current;
+
+    /** @param damaged is called when corruption is found; must not block */
+    public CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
+        this.config = config;
+        this.monitoring = new Replica.Monitoring(damaged, DurationHistogram.ofDisk());
+        this.data = new DataDirectory(config.dataFolder());
+        this.current = Replica.open(data.open(), data.library(), config, monitoring);
+    }
+
+    public Replica get() {
+        return current;
+    }
+
+    public Path scratch() {
+        return data.scratch();
+    }
+
+    /** Copies the state into the directory, and returns the log position of the copy. */
+    public LogPosition save(Path folder) {
+        Replica replica = current;
+        replica.copyTo(folder);
+        try {
+            return replica.positionOf(folder, data.library(), config);
+        } finally {
+            removeLock(folder);
+        }
+    }
+
+    private static void removeLock(Path folder) {
+        try {
+            Files.deleteIfExists(folder.resolve("lock.mdb"));
+        } catch (IOException e) {
+            log.atWarn().setCause(e).addKeyValue("folder", folder).log("failed to delete the lock file of a snapshot");
+        }
+    }
+
+    /**
+     * Opens and verifies the new state before switching to it. The old state is deleted when its readers finish. A failure changes
+     * nothing, so the call may be retried.
+     */
+    public synchronized void replace(Path snapshot) {
+        Replica old = current;
+        Path fresh = data.newBeside(old.folder());
+        Replica opened;
+        try {
+            data.takeIn(snapshot, fresh);
+            opened = Replica.open(fresh, data.library(), config, monitoring);
+        } catch (RuntimeException e) {
+            discard(fresh);
+            throw e;
+        }
+        choose(fresh, opened);
+        current = opened;
+        old.close();
+        discard(old.folder());
+    }
+
+    private void choose(Path fresh, Replica opened) {
+        try {
+            data.choose(fresh);
+        } catch (RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /** Prevents defragmentation until {@link #release}, for a long read of the whole state. */
+    public void hold(Duration patience) {
+        take(1, patience, "the database is being defragmented");
+    }
+
+    public void release() {
+        holds.release();
+    }
+
+    private void take(int count, Duration patience, String why) {
+        try {
+            if (!holds.tryAcquire(count, patience.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new StoreException.Occupied(why);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Occupied(why);
+        }
+    }
+
+    public DurationHistogram commits() {
+        return monitoring.commits();
+    }
+
+    /**
+     * Releases the disk space that compaction freed, while reads and writes continue. Waits for readers of the whole state, which need
+     * the old file.
+     */
+    public void defragment(Duration patience) {
+        take(MOST_HOLDS, patience, "a snapshot is being saved; defragment after it finishes");
+        try {
+            defragment();
+        } finally {
+            holds.release(MOST_HOLDS);
+        }
+    }
+
+    private synchronized void defragment() {
+        Replica replica = current;
+        Path before = replica.folder();
+        Path fresh = data.newBeside(before);
+        Backend old = replica.defragment(fresh, data.library(), config, data::choose);
+        old.close();
+        discard(before);
+    }
+
+    private static void discard(Path folder) {
+        try {
+            Directories.delete(folder);
+        } catch (IOException e) {
+            log.atWarn()
+                    .setCause(e)
+                    .addKeyValue("folder", folder)
+                    .log("failed to delete the old state directory; the next start deletes it");
+        }
+    }
+
+    @Override
+    public void close() {
+        current.close();
+    }
+}

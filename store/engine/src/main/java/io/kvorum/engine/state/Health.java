@@ -1,0 +1,76 @@
+package io.kvorum.engine.state;
+
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether the store accepts writes and reads. Thread-safe.
+ *
+ * <pre>
+ *   serving <--> hampered (disk full: reads work, writes are rejected)
+ *      |            |
+ *      +------------+--> stopped (closed, or failed permanently)
+ * </pre>
+ */
+public final class Health {
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private volatile @Nullable String stopReason;
+    private volatile @Nullable String hamperedBy;
+
+    public void hampered(String reason) {
+        hamperedBy = reason;
+    }
+
+    public void recovered() {
+        hamperedBy = null;
+    }
+
+    public Optional<String> trouble() {
+        return stopReason().or(() -> Optional.ofNullable(hamperedBy));
+    }
+
+    /** Keeps the first reason. */
+    public synchronized void stop(String reason) {
+        if (stopReason == null) {
+            stopReason = reason;
+            stopped.countDown();
+        }
+    }
+
+    public boolean isStopped() {
+        return stopReason != null;
+    }
+
+    public Optional<String> stopReason() {
+        return Optional.ofNullable(stopReason);
+    }
+
+    /** Waits for the store to stop. Returns false on timeout. */
+    public boolean awaitStop(Duration patience) throws InterruptedException {
+        return stopped.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** @throws StoreException.Stopped when not even reads are served */
+    public void refuseReadsIfStopped() {
+        String reason = stopReason;
+        if (reason != null) {
+            throw new StoreException.Stopped(reason);
+        }
+    }
+
+    /**
+     * @throws StoreException.Stopped if the store serves no requests
+     * @throws StoreException.DiskFull if there is no disk space for writes
+     */
+    public void refuseWritesUnlessServing() {
+        refuseReadsIfStopped();
+        String reason = hamperedBy;
+        if (reason != null) {
+            throw new StoreException.DiskFull(reason);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Membership changes and the discovery of member addresses. */
+@NullMarked
+package io.kvorum.jraft.membership;
+
+import org.jspecify.annotations.NullMarked;

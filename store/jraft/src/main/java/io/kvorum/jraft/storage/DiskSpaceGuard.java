@@ -1,0 +1,204 @@
+package io.kvorum.jraft.storage;
+
+import io.kvorum.jraft.log.DiskFullListener;
+import io.kvorum.jraft.time.Deadline;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles a full disk: appends wait for free space, and the member rejects proposals and gives up leadership. A small reserve is kept
+ * for writing the vote, because JRaft would otherwise stop permanently. Thread-safe.
+ */
+public final class DiskSpaceGuard implements DiskFullListener {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration STATE_WAIT = Duration.ofMinutes(1);
+    private static final int RESERVE_BYTES = 1 << 20;
+    private static final long ENOUGH_BYTES = 3L << 20;
+    private static final long SNAPSHOT_BYTES = 4L << 20;
+    private static final long VOTE_BYTES = 256L << 10;
+
+    private final Path folder;
+    private final Path reserve;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Runnable onShortage;
+    private final ScheduledExecutorService timers;
+    private volatile @Nullable FileStore disk;
+    private volatile @Nullable String shortage;
+    private volatile @Nullable String voteTrouble;
+    private volatile @Nullable String stateTrouble;
+    private final AtomicBoolean retrying = new AtomicBoolean();
+    private volatile Runnable retry = () -> {};
+
+    /** @param onShortage must not block */
+    public DiskSpaceGuard(Path folder, Runnable onShortage, ScheduledExecutorService timers) {
+        this.timers = timers;
+        this.folder = folder;
+        this.reserve = folder.resolve("reserve");
+        this.onShortage = onShortage;
+    }
+
+    public void keepReserve() {
+        try {
+            if (!Files.exists(reserve)) {
+                Files.write(reserve, new byte[RESERVE_BYTES]);
+            }
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("file", reserve).setCause(e).log("failed to create the disk space reserve file");
+        }
+    }
+
+    /** The reason why proposals are rejected; empty while they are accepted. */
+    public Optional<String> shortage() {
+        return Optional.ofNullable(shortage);
+    }
+
+    /** A disk problem that an operator must fix; empty if there is none. */
+    public Optional<String> trouble() {
+        return shortage().or(() -> Optional.ofNullable(voteTrouble)).or(() -> Optional.ofNullable(stateTrouble));
+    }
+
+    /** Calls back periodically while the term and vote cannot be written. */
+    void whenVoteIsRetried(Runnable callback) {
+        retry = callback;
+    }
+
+    void voteWritten() {
+        voteTrouble = null;
+    }
+
+    void voteNotWritten(Path file, IOException failure) {
+        if (voteTrouble == null) {
+            LOG.atError()
+                    .addKeyValue("file", file)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("failed to persist the Raft vote; this member cannot vote or lead until the write succeeds");
+            timers.schedule(this::retryVote, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        voteTrouble =
+                "%s cannot be written (%s): this member cannot vote or lead until the write succeeds; check its disk"
+                        .formatted(file, failure.getMessage());
+    }
+
+    private void retryVote() {
+        if (voteTrouble == null || closed.getCount() == 0) {
+            return;
+        }
+        if (retrying.compareAndSet(false, true)) { // it waits for the disk, so not on the timers' thread
+            Thread.ofVirtual().name("vote-retry").start(() -> {
+                retry.run();
+                retrying.set(false);
+            });
+        }
+        timers.schedule(this::retryVote, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean waitForRoom(IOException failure) {
+        reportShortage(failure);
+        onShortage.run();
+        try {
+            do {
+                reportShortage(failure);
+                if (closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                    return false;
+                }
+            } while (usable() < ENOUGH_BYTES); // entries must not use the space that is reserved for votes
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void reportShortage(IOException failure) {
+        if (shortage == null) {
+            shortage =
+                    "the disk of %s is full; free some space, and this member resumes automatically".formatted(folder);
+            LOG.atError()
+                    .addKeyValue("folder", folder)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("no disk space for the Raft log; waiting for free space");
+        }
+    }
+
+    @Override
+    public void roomAgain() {
+        shortage = null;
+        LOG.atInfo().addKeyValue("folder", folder).log("disk space for the Raft log is available again");
+        keepReserve();
+    }
+
+    public boolean isRoomForSnapshot() {
+        return shortage == null && usable() > SNAPSHOT_BYTES;
+    }
+
+    /** Waits until the leader's snapshot fits on the disk alongside this member's state. Returns false on timeout. */
+    public boolean awaitRoomForState(long bytes) throws InterruptedException {
+        try {
+            return awaitFreeSpace(bytes, Deadline.in(STATE_WAIT));
+        } finally {
+            stateTrouble = null; // the leader may not offer its state again
+        }
+    }
+
+    private boolean awaitFreeSpace(long bytes, Deadline end) throws InterruptedException {
+        while (usable() < bytes + SNAPSHOT_BYTES) {
+            if (stateTrouble == null) {
+                LOG.atError()
+                        .addKeyValue("folder", folder)
+                        .addKeyValue("bytes", bytes)
+                        .addKeyValue("bytes-left", usable())
+                        .log("the leader's snapshot does not fit on the disk; free some space");
+            }
+            stateTrouble =
+                    ("the disk of %s has %d MiB free and the leader's snapshot needs %d MiB; free some space, and "
+                                    + "this member resumes automatically")
+                            .formatted(folder, usable() >> 20, (bytes + SNAPSHOT_BYTES) >> 20);
+            if (end.isOver() || closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Called before term and vote are written down. */
+    void makeRoomForVote() {
+        if (usable() < VOTE_BYTES) {
+            try {
+                Files.deleteIfExists(reserve);
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("failed to release the disk space reserve");
+            }
+        }
+    }
+
+    public long usable() {
+        try {
+            FileStore known = disk;
+            if (known == null) {
+                known = Files.getFileStore(folder); // parses the mount table
+                disk = known;
+            }
+            return known.getUsableSpace();
+        } catch (IOException e) {
+            return Long.MAX_VALUE; // the write will report the problem
+        }
+    }
+
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,59 @@
+package io.kvorum.jraft.storage;
+
+import io.kvorum.jraft.wire.FollowerReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Decides when to take a snapshot mark. Each mark truncates the log up to the previous one, so the log holds one to two intervals. A
+ * leader postpones the mark while a follower still needs the entries that it would remove. Thread-safe.
+ */
+public final class LogRetention {
+    static final long INTERVAL_BYTES = 64L << 20;
+    static final long MAX_POSTPONED_BYTES = 256L << 20;
+    private static final long MAX_POSTPONED_ENTRIES = 500_000;
+
+    /** Gives a silent follower 30 s with the default interval of 10,000 entries, which covers a restart. */
+    private static final Duration SILENCE_PER_ENTRY = Duration.ofMillis(3);
+
+    private static final Duration CONNECTED_SILENCE = Duration.ofSeconds(10);
+
+    private final int intervalEntries;
+    private final Supplier<List<FollowerReport>> followers;
+    private final LongSupplier freeDiskBytes;
+    private long markIndex;
+    private long markBytes;
+
+    /** @param followers is empty unless this member is the leader */
+    public LogRetention(int intervalEntries, Supplier<List<FollowerReport>> followers, LongSupplier freeDiskBytes) {
+        this.intervalEntries = intervalEntries;
+        this.followers = followers;
+        this.freeDiskBytes = freeDiskBytes;
+    }
+
+    /** @param passedBytes of all entries that this process has applied */
+    public synchronized void marked(long index, long passedBytes) {
+        markIndex = Math.max(markIndex, index);
+        markBytes = Math.max(markBytes, passedBytes);
+    }
+
+    public synchronized boolean isMarkDue(long index, long passedBytes) {
+        long entries = index - markIndex;
+        long bytes = passedBytes - markBytes;
+        if (entries < intervalEntries && bytes < INTERVAL_BYTES) {
+            return false;
+        }
+        return entries >= MAX_POSTPONED_ENTRIES
+                || bytes >= MAX_POSTPONED_BYTES
+                || followers.get().stream().noneMatch(this::needsOlderEntries)
+                || bytes >= freeDiskBytes.getAsLong();
+    }
+
+    private boolean needsOlderEntries(FollowerReport follower) {
+        return follower.lastIndex() < markIndex
+                && (follower.silence().compareTo(SILENCE_PER_ENTRY.multipliedBy(intervalEntries)) < 0
+                        || (follower.isConnected() && follower.silence().compareTo(CONNECTED_SILENCE) < 0));
+    }
+}

@@ -1,0 +1,94 @@
+package io.kvorum.jraft.storage;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.kvorum.jraft.transfer.IncomingState;
+import io.kvorum.jraft.transfer.LeaderFiles;
+import io.kvorum.jraft.transfer.OutgoingState;
+import io.kvorum.jraft.transfer.SentSnapshot;
+import io.kvorum.jraft.transfer.SnapshotDownload;
+import io.kvorum.jraft.wire.PeerClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JRaft's snapshot storage. The state machine persists its own state, so a local snapshot is only a mark that allows truncating the log.
+ * The state is copied when a member needs it ({@link OutgoingState}). That copy may be newer than the mark, and the member that loads it
+ * skips the entries that it already has. Called by JRaft's threads.
+ */
+public final class SnapshotDirectory extends LocalSnapshotStorage {
+    private final RaftOptions options;
+    private final DiskSpaceGuard room;
+    private final Transfers transfers;
+
+    public record Transfers(Endpoint self, OutgoingState outgoing, IncomingState incoming) {}
+
+    SnapshotDirectory(String path, RaftOptions options, DiskSpaceGuard room, Transfers transfers) {
+        super(path, "", options);
+        this.options = options;
+        this.room = room;
+        this.transfers = transfers;
+    }
+
+    @Override
+    public @Nullable SnapshotWriter create(boolean fromEmpty) {
+        SnapshotWriter made = super.create(fromEmpty);
+        if (made == null) {
+            return null;
+        }
+        var files = new SnapshotFiles(made.getPath(), this, options, room);
+        return files.init(null) ? files : null;
+    }
+
+    /** Must not block. */
+    @Override
+    public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions how) {
+        var client = (PeerClient) ((AbstractClientService) how.getRaftClientService()).getRpcClient();
+        var download = new SnapshotDownload(new LeaderFiles(client, uri), transfers.incoming(), this);
+        download.start();
+        return download;
+    }
+
+    @Override
+    public @Nullable SnapshotReader open() {
+        SnapshotReader opened = super.open();
+        return opened == null ? null : new SentSnapshot(opened, transfers.outgoing(), transfers.self());
+    }
+
+    /** The metadata of the newest snapshot, read without opening it; empty if there is none. */
+    public static Optional<SnapshotMeta> newest(Path folder, RaftOptions options) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return Optional.empty();
+        }
+        try (var files = Files.list(folder)) {
+            Optional<Path> newest = files.filter(
+                            path -> path.getFileName().toString().startsWith(Snapshot.JRAFT_SNAPSHOT_PREFIX))
+                    .max(Comparator.comparingLong(SnapshotDirectory::indexOf));
+            if (newest.isEmpty()) {
+                return Optional.empty();
+            }
+            var table = new LocalSnapshotMetaTable(options);
+            Path file = newest.get().resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
+            return table.loadFromFile(file.toString()) && table.hasMeta()
+                    ? Optional.of(table.getMeta())
+                    : Optional.empty();
+        }
+    }
+
+    private static long indexOf(Path snapshot) {
+        return Long.parseLong(snapshot.getFileName().toString().substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length()));
+    }
+}

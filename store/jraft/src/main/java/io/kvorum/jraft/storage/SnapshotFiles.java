@@ -1,0 +1,22 @@
+package io.kvorum.jraft.storage;
+
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import io.kvorum.jraft.log.DiskFullListener;
+import java.io.IOException;
+
+/** A snapshot that is being written. Waits when the disk is full, because JRaft would stop the member. Not thread-safe. */
+final class SnapshotFiles extends LocalSnapshotWriter {
+    private final DiskFullListener room;
+
+    SnapshotFiles(String folder, LocalSnapshotStorage storage, RaftOptions options, DiskFullListener room) {
+        super(folder, storage, options);
+        this.room = room;
+    }
+
+    @Override
+    public boolean sync() throws IOException {
+        return room.retry(super::sync);
+    }
+}

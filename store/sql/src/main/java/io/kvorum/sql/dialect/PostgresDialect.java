@@ -1,0 +1,282 @@
+package io.kvorum.sql.dialect;
+
+import io.kvorum.etcdctl.session.Failure;
+import io.kvorum.sql.endpoint.Datastore;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.postgresql.Driver;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** PostgreSQL 12 and later. Writers take an advisory lock, and changes are signaled by notifications. */
+public final class PostgresDialect implements Dialect {
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresDialect.class);
+
+    /** An empty table. Releases that ignored {@code search_path} did not create it. */
+    private static final String SCHEMA_IS_CHOSEN = "kvorum_schema";
+
+    private static final String DATABASE_MISSING = "3D000";
+    private static final String DATABASE_EXISTS = "42P04";
+    /** Migrating a large table of an earlier K3s release rewrites it. */
+    private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
+    /** The advisory lock ID: any number that no other client of this database uses. */
+    private static final long WRITER = 0x6b766f72756dL;
+
+    private static final String CHANNEL = "kvorum";
+    /**
+     * A server that failed during a transaction blocks other writers for seconds, instead of the two hours of the default TCP keepalive.
+     * Commits are durable, and each statement sees the commits of the previous writer.
+     */
+    private static final String SESSION = """
+            SET lock_timeout = '8s';
+            SET statement_timeout = '50s';
+            SET idle_in_transaction_session_timeout = '10s';
+            SET tcp_keepalives_idle = 5;
+            SET tcp_keepalives_interval = 3;
+            SET tcp_keepalives_count = 3;
+            SET default_transaction_isolation = 'read committed';
+            SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'
+            """;
+
+    /** Tables of earlier K3s releases have 32-bit IDs and a locale-specific collation. K3s can also read the migrated table. */
+    private static final String SCHEMA = """
+            DO $$ BEGIN
+              CREATE TABLE IF NOT EXISTS kine (
+                id BIGSERIAL PRIMARY KEY,
+                name TEXT COLLATE "C",
+                created INTEGER,
+                deleted INTEGER,
+                create_revision BIGINT,
+                prev_revision BIGINT,
+                lease INTEGER,
+                value BYTEA,
+                old_value BYTEA);
+              IF EXISTS (SELECT 1 FROM pg_attribute WHERE attrelid = 'kine'::regclass AND attname = 'id'
+                  AND atttypid = 'int4'::regtype) THEN
+                ALTER TABLE kine ALTER id TYPE BIGINT, ALTER create_revision TYPE BIGINT, ALTER prev_revision TYPE BIGINT;
+                ALTER SEQUENCE kine_id_seq AS BIGINT;
+              END IF;
+              IF EXISTS (SELECT 1 FROM pg_attribute WHERE attrelid = 'kine'::regclass AND attname = 'name'
+                  AND attcollation NOT IN (SELECT oid FROM pg_collation WHERE collname = 'C')) THEN
+                ALTER TABLE kine ALTER name TYPE TEXT COLLATE "C";
+              END IF;
+              CREATE INDEX IF NOT EXISTS kine_name_index ON kine (name);
+              CREATE INDEX IF NOT EXISTS kine_name_id_index ON kine (name, id);
+              CREATE INDEX IF NOT EXISTS kine_id_deleted_index ON kine (id, deleted);
+              CREATE INDEX IF NOT EXISTS kine_prev_revision_index ON kine (prev_revision);
+              CREATE UNIQUE INDEX IF NOT EXISTS kine_name_prev_revision_uindex ON kine (name, prev_revision);
+              CREATE INDEX IF NOT EXISTS kine_list_query_index ON kine (name, id DESC, deleted);
+            END $$
+            """;
+
+    private final Driver driver = new Driver();
+    private final PostgresAddress address;
+    private final Properties properties;
+    private volatile String database;
+    private volatile boolean isSearchPathIgnored;
+    /** Identifies the connection that wrote last, because a server need not poll for its own writes. */
+    private volatile int ownWriter;
+
+    public PostgresDialect(Datastore.PostgreSql datastore) {
+        address = PostgresAddress.of(datastore.endpoint());
+        properties = PostgresProperties.of(address, datastore.tls());
+        database = address.database();
+    }
+
+    @Override
+    public void prepare() throws SQLException {
+        findDatabase();
+        keepDefaultSchemaOfEarlierRelease();
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(SCHEMA_LIMIT.toMillis()));
+            beginWriting(connection);
+            statement.execute("SET LOCAL statement_timeout = " + SCHEMA_LIMIT.toMillis());
+            statement.execute(SCHEMA);
+            if (!isSearchPathIgnored) {
+                statement.execute("CREATE TABLE IF NOT EXISTS " + SCHEMA_IS_CHOSEN + " ()");
+            }
+            connection.commit();
+        }
+    }
+
+    /** K3s converts the name to lower case. Earlier releases did not, so an exact match comes first. */
+    private void findDatabase() throws SQLException {
+        if (!exists(database)) {
+            String lowerCase = database.toLowerCase(Locale.ROOT);
+            if (lowerCase.equals(database) || !exists(lowerCase)) {
+                createDatabase(lowerCase);
+            }
+            database = lowerCase;
+        }
+    }
+
+    private boolean exists(String name) throws SQLException {
+        try {
+            connect(name, properties).close();
+            return true;
+        } catch (SQLException e) {
+            if (!DATABASE_MISSING.equals(e.getSQLState())) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void keepDefaultSchemaOfEarlierRelease() throws SQLException {
+        Properties withoutPath = (Properties) properties.clone();
+        if (withoutPath.remove(PostgresProperties.SEARCH_PATH) == null) {
+            return;
+        }
+        try (Connection named = connect();
+                Connection standard = connect(database, withoutPath)) {
+            if (!hasTable(named, "kvorum_facts")
+                    && hasTable(standard, "kvorum_facts")
+                    && !hasTable(standard, SCHEMA_IS_CHOSEN)) {
+                LOG.atWarn().log("ignoring search_path: an earlier release stored this cluster in the default schema");
+                properties.remove(PostgresProperties.SEARCH_PATH);
+                isSearchPathIgnored = true;
+            }
+        }
+    }
+
+    private static boolean hasTable(Connection connection, String table) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery("SELECT to_regclass('" + table + "')")) {
+            return found.next() && found.getString(1) != null;
+        }
+    }
+
+    @Override
+    public String describe(SQLException e) {
+        return failure(e).describe(address.toString(), e);
+    }
+
+    @Override
+    public Connection connect() throws SQLException {
+        return connect(database, properties);
+    }
+
+    private Connection connect(String name, Properties settings) throws SQLException {
+        Properties own = new Properties();
+        own.putAll(settings);
+        own.setProperty("PGDBNAME", name);
+        Connection connection = driver.connect("jdbc:postgresql://" + address.hosts() + "/", own);
+        if (connection == null) {
+            throw new SQLException("the address " + address + " is not a PostgreSQL address");
+        }
+        try (Statement statement = connection.createStatement()) {
+            boolean ignored = statement.execute(SESSION);
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    private void createDatabase(String name) throws SQLException {
+        try (Connection connection = connect("postgres", properties);
+                Statement statement = connection.createStatement()) {
+            boolean ignored = statement.execute("CREATE DATABASE \"" + name.replace("\"", "\"\"") + "\"");
+        } catch (SQLException e) {
+            // Another server was quicker.
+            if (!DATABASE_EXISTS.equals(e.getSQLState()) && failure(e) != Failure.CONFLICT) {
+                throw e;
+            }
+        }
+    }
+
+    /** Created earlier, with a separate timeout. */
+    @Override
+    public List<String> schema() {
+        return List.of();
+    }
+
+    @Override
+    public void beginWriting(Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        call(connection, "SELECT pg_advisory_xact_lock(?)", WRITER);
+    }
+
+    /** K3s takes its ids from the sequence. */
+    @Override
+    public void added(Connection connection, long newest) throws SQLException {
+        ownWriter = connection.unwrap(PGConnection.class).getBackendPID();
+        call(connection, "SELECT setval('kine_id_seq', ?), pg_notify('" + CHANNEL + "', '')", newest);
+    }
+
+    private static void call(Connection connection, String sql, long parameter) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setLong(1, parameter);
+            boolean ignored = statement.execute();
+        }
+    }
+
+    @Override
+    public Failure failure(SQLException e) {
+        String state = e.getSQLState();
+        if (state == null) {
+            return Failure.OTHER;
+        }
+        return switch (state) {
+            case "23505" -> Failure.CONFLICT;
+            case "53100" -> Failure.FULL;
+            case "XX001", "XX002" -> Failure.DAMAGED;
+            case "55P03", "57014", "40P01", "40001" -> Failure.LOCKED;
+            // stopping, crashed, starting, too many clients, idle for too long, a standby
+            case "57P01", "57P02", "57P03", "57P05", "53300", "25P03", "25006" -> Failure.AWAY;
+            default -> state.startsWith("08") ? Failure.AWAY : Failure.OTHER;
+        };
+    }
+
+    @Override
+    public long sizeBytes(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery("SELECT pg_total_relation_size('kine')")) {
+            return found.next() ? found.getLong(1) : 0;
+        }
+    }
+
+    @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    /** The first call only starts listening and returns, because there may be earlier changes. */
+    @Override
+    public void awaitChanges(Connection connection, Duration atMost) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            if (!isListening(statement)) {
+                boolean ignored = statement.execute("LISTEN " + CHANNEL);
+                return;
+            }
+        }
+        PGConnection listening = connection.unwrap(PGConnection.class);
+        long deadline = System.nanoTime() + atMost.toNanos();
+        boolean hasNews = false;
+        for (long left = atMost.toMillis(); left > 0 && !hasNews; left = millisUntil(deadline)) {
+            PGNotification[] heard = listening.getNotifications(Math.clamp(left, 1, Integer.MAX_VALUE));
+            hasNews = heard != null && Stream.of(heard).anyMatch(each -> each.getPID() != ownWriter);
+        }
+    }
+
+    private static long millisUntil(long deadline) {
+        return Duration.ofNanos(deadline - System.nanoTime()).toMillis();
+    }
+
+    private static boolean isListening(Statement statement) throws SQLException {
+        try (ResultSet found = statement.executeQuery("SELECT 1 FROM pg_listening_channels()")) {
+            return found.next();
+        }
+    }
+}

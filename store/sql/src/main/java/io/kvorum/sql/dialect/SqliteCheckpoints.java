@@ -1,0 +1,170 @@
+package io.kvorum.sql.dialect;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checkpoints SQLite's write-ahead log in the background, because copying thousands of scattered pages takes seconds on a slow disk.
+ * Only the writing connection can finish a checkpoint and restart the log. SQLite does that after a commit once the log exceeds that
+ * connection's limit, so the limit is lowered when few pages remain.
+ */
+final class SqliteCheckpoints implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteCheckpoints.class);
+    static final int COMMITS_A_LOOK = 64;
+    private static final int MOST_ROUNDS = 8;
+    /** The fraction of a full log that a commit may checkpoint itself. */
+    private static final int REST = 256;
+
+    private static final Duration CLOSING = Duration.ofSeconds(30);
+
+    private final Opening opening;
+    private final Syncing file;
+    private final int dueBytes;
+    private final Semaphore looks = new Semaphore(0);
+    private volatile boolean isClosed;
+    /** True if only a few pages remain to be checkpointed. */
+    private volatile boolean isNearlyDone;
+    /** This and the following fields are used only by the writing thread. */
+    private int commits;
+
+    private boolean isLimitLow;
+    private @Nullable Thread thread;
+
+    /**
+     * @param opening opens a dedicated connection
+     * @param file syncs the database file
+     * @param dueBytes the log size that triggers a checkpoint; at twice that size, writers wait for it
+     */
+    SqliteCheckpoints(Opening opening, Syncing file, int dueBytes) {
+        this.opening = opening;
+        this.file = file;
+        this.dueBytes = dueBytes;
+    }
+
+    @FunctionalInterface
+    interface Opening {
+        Connection connect() throws SQLException;
+    }
+
+    @FunctionalInterface
+    interface Syncing {
+        void sync() throws IOException;
+    }
+
+    /** Sets the checkpoint limit of a new connection. */
+    void limit(Connection connection) throws SQLException {
+        setLimit(connection, 2 * dueBytes);
+    }
+
+    private static void setLimit(Connection connection, int bytes) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA wal_autocheckpoint=" + bytes / pageBytes(statement));
+        }
+    }
+
+    private static int pageBytes(Statement statement) throws SQLException {
+        try (ResultSet answer = statement.executeQuery("PRAGMA page_size")) {
+            return answer.getInt(1);
+        }
+    }
+
+    /** Before each transaction of the connection that writes. */
+    void beforeWriting(Connection connection) throws SQLException {
+        if (isNearlyDone || isLimitLow) {
+            isLimitLow = isNearlyDone;
+            setLimit(connection, isLimitLow ? dueBytes : 2 * dueBytes);
+        }
+        commits++;
+        if (commits % COMMITS_A_LOOK == 0) {
+            if (thread == null) {
+                thread = Thread.ofPlatform().name("sql-checkpoint").start(this::run);
+            }
+            looks.release();
+        }
+    }
+
+    private void run() {
+        while (!isClosed && awaitLook()) {
+            try (Connection connection = opening.connect();
+                    Statement statement = connection.createStatement()) {
+                do {
+                    isNearlyDone = look(statement);
+                } while (awaitLook());
+            } catch (SQLException e) {
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("failed to checkpoint the SQLite write-ahead log");
+            } catch (IOException e) {
+                // only the log still has the lost data, so it must not be reset before the next start reads it
+                isNearlyDone = false;
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("keeping the SQLite write-ahead log for the next start");
+                return;
+            }
+        }
+    }
+
+    /** @return false if there will be no further check */
+    private boolean awaitLook() {
+        looks.acquireUninterruptibly();
+        looks.drainPermits();
+        return !isClosed;
+    }
+
+    /** @return whether the log is long, and nearly all of it in the file now */
+    private boolean look(Statement statement) throws SQLException, IOException {
+        int due = dueBytes / pageBytes(statement);
+        Progress progress = checkpoint(statement, "NOOP");
+        if (progress.pages() < due) {
+            return false;
+        }
+        for (int round = 0; round < MOST_ROUNDS && progress.left() > due / REST; round++) {
+            checkpoint(statement, "PASSIVE");
+            // SQLite syncs the file only when a checkpoint completes, which concurrent writes prevent
+            file.sync();
+            progress = checkpoint(statement, "NOOP");
+        }
+        return true;
+    }
+
+    /**
+     * The progress of a checkpoint.
+     *
+     * @param pages the number of pages in the log
+     */
+    private record Progress(int pages, int inFile) {
+        int left() {
+            return pages - inFile;
+        }
+    }
+
+    private static Progress checkpoint(Statement statement, String mode) throws SQLException {
+        try (ResultSet answer = statement.executeQuery("PRAGMA wal_checkpoint(" + mode + ")")) {
+            return new Progress(answer.getInt(2), answer.getInt(3));
+        }
+    }
+
+    /** After the last transaction. */
+    @Override
+    public void close() {
+        isClosed = true;
+        looks.release();
+        Thread running = thread;
+        if (running != null) {
+            try {
+                running.join(CLOSING);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

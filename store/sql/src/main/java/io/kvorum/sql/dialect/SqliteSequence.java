@@ -1,0 +1,41 @@
+package io.kvorum.sql.dialect;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+
+/**
+ * SQLite's AUTOINCREMENT counter, from which K3s takes the next ID. SQLite updates it for each row that exceeds it, which costs one page
+ * per commit. It is therefore kept slightly ahead of the rows until a clean shutdown. Used only by the writing thread.
+ */
+public final class SqliteSequence {
+    /** The number of revisions that K3s may skip after a server was killed. */
+    public static final int MOST_AHEAD = 64;
+
+    private long reserved;
+
+    /** @param newest the ID of the last row; a rollback leaves this count too high, which costs a few writes */
+    void added(Connection connection, long newest) throws SQLException {
+        if (newest > reserved) {
+            reserved = newest + MOST_AHEAD;
+            set(connection, newest, reserved);
+        }
+    }
+
+    /** Puts it back to the last row's id. */
+    void settle(Connection connection, long newest) throws SQLException {
+        reserved = 0;
+        set(connection, newest, newest);
+    }
+
+    /** Unless K3s has counted farther. */
+    private static void set(Connection connection, long newest, long count) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                "UPDATE sqlite_sequence SET seq = ? WHERE name = 'kine' AND seq BETWEEN ? AND ?")) {
+            statement.setLong(1, count);
+            statement.setLong(2, newest);
+            statement.setLong(3, newest + MOST_AHEAD);
+            statement.executeUpdate();
+        }
+    }
+}

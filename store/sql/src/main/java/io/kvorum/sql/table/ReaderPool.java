@@ -1,0 +1,112 @@
+package io.kvorum.sql.table;
+
+import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.store.StoreException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A small pool of read connections, opened on demand. Callers wait if all are in use. Thread-safe. */
+public final class ReaderPool implements AutoCloseable {
+    private final Dialect dialect;
+    private final Duration patience;
+    private final Semaphore permits;
+    private final PageCounts pageCounts = new PageCounts();
+    /** Guarded by itself. */
+    private final Deque<KineTable> idle = new ArrayDeque<>();
+
+    private boolean isClosed;
+
+    public ReaderPool(Dialect dialect, int most, Duration patience) {
+        this.dialect = dialect;
+        this.patience = patience;
+        this.permits = new Semaphore(most, true);
+    }
+
+    /** A read of the table. Each statement sees the data that is committed when it runs. */
+    @FunctionalInterface
+    public interface Look<T> {
+        T at(KineTable table) throws SQLException;
+    }
+
+    public <T> T read(Look<T> look) throws SQLException {
+        awaitTurn();
+        try {
+            KineTable kept = takeIdle();
+            if (kept != null) {
+                try {
+                    return read(look, kept);
+                } catch (SQLException e) {
+                    if (dialect.failure(e) != Dialect.Failure.AWAY) {
+                        throw e;
+                    }
+                    // the database may have closed all idle connections long ago: retry on a new one
+                    closeIdle();
+                }
+            }
+            return read(look, new KineTable(dialect.connect(), dialect, pageCounts));
+        } finally {
+            permits.release();
+        }
+    }
+
+    private <T> T read(Look<T> look, KineTable table) throws SQLException {
+        try {
+            T answer = look.at(table);
+            giveBack(table);
+            return answer;
+        } catch (SQLException | RuntimeException e) {
+            table.closeQuietly();
+            throw e;
+        }
+    }
+
+    private void awaitTurn() {
+        try {
+            if (!permits.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new StoreException.Busy();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Busy();
+        }
+    }
+
+    private @Nullable KineTable takeIdle() {
+        synchronized (idle) {
+            if (isClosed) {
+                throw new StoreException.Stopped("it is closed");
+            }
+            return idle.poll();
+        }
+    }
+
+    private void giveBack(KineTable table) {
+        synchronized (idle) {
+            if (!isClosed) {
+                idle.push(table);
+                return;
+            }
+        }
+        table.closeQuietly();
+    }
+
+    private void closeIdle() {
+        synchronized (idle) {
+            idle.forEach(KineTable::closeQuietly);
+            idle.clear();
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (idle) {
+            isClosed = true;
+            closeIdle();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.kvorum.bench.cluster;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.kvorum.pki.Pem;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+
+/** The CA of a run, one certificate per member for clients and peers, and one for the load generator. Not thread-safe. */
+public final class Certificates {
+    private static final long MOST_SECONDS = 60;
+
+    private final Path folder;
+    private final Path maker;
+
+    /** @param maker Kvorum's member program, which generates certificates that etcd also accepts */
+    public Certificates(Path folder, Path maker) {
+        this.folder = folder;
+        this.maker = maker;
+    }
+
+    static Path certificate(MemberLocation seat) {
+        return seat.certificates().resolve(seat.name() + ".crt");
+    }
+
+    static Path key(MemberLocation seat) {
+        return seat.certificates().resolve(seat.name() + ".key");
+    }
+
+    static Path authority(MemberLocation seat) {
+        return seat.certificates().resolve("ca.crt");
+    }
+
+    public void equip(List<MemberLocation> seats) {
+        String cluster =
+                seats.stream().map(seat -> seat.name() + "=" + seat.peerUrl()).collect(Collectors.joining(","));
+        List<String> command = List.of(
+                maker.toString(),
+                "certs",
+                "--dir",
+                folder.toString(),
+                "--initial-cluster",
+                cluster,
+                "--initial-cluster-token",
+                SystemUnderTest.TOKEN);
+        try {
+            Process process = new ProcessBuilder(command).inheritIO().start();
+            if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+                process.destroyForcibly();
+                throw new IllegalStateException(String.join(" ", command) + " created no certificates");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot run " + maker, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
+    public SslContext client() {
+        try {
+            return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                    .trustManager(Pem.certificates(folder.resolve("ca.crt")).getFirst())
+                    .keyManager(
+                            Pem.keyPair(folder.resolve("client.key")).getPrivate(),
+                            Pem.certificates(folder.resolve("client.crt")).toArray(X509Certificate[]::new))
+                    .build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("cannot create a TLS context from the load generator's certificate", e);
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.kvorum.e2e.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the install script parses its variables in several shells. It installs into a temporary directory. */
+final class InstallVariablesTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String DASH = "dash";
+    private static final String BUSYBOX = "busybox sh";
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void provideProgram() throws IOException {
+        for (String program : List.of("bin/k3s", "path/systemctl")) {
+            Path file = folder.resolve(program);
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, "#!/bin/sh\n");
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    private Shell script(String words) {
+        return new Shell()
+                .with("PATH", folder.resolve("path") + ":" + System.getenv("PATH"))
+                .with("INSTALL_K3S_BIN_DIR", folder.resolve("bin").toString())
+                .with("INSTALL_K3S_SYSTEMD_DIR", folder.resolve("units").toString())
+                .with("INSTALL_K3S_SKIP_DOWNLOAD", "true")
+                .with("INSTALL_K3S_SKIP_ENABLE", "true")
+                .with("INSTALL_K3S_SKIP_START", "true")
+                .with("INSTALL_K3S_SYMLINK", "skip")
+                .with("INSTALL_K3S_EXEC", words);
+    }
+
+    private static Shell.Outcome run(Shell script, String shell, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(shell.split(" ")));
+        command.add(Lab.repository().resolve("dist/install/install.sh").toString());
+        command.addAll(List.of(arguments));
+        return script.run(LIMIT, command);
+    }
+
+    private String execStart(String shell, String words, String... arguments) throws IOException {
+        run(script(words), shell, arguments).expectSuccess();
+        try (Stream<String> lines = Files.lines(folder.resolve("units/k3s.service"))) {
+            return lines.filter(line -> line.startsWith("ExecStart="))
+                    .findFirst()
+                    .orElseThrow()
+                    .replaceFirst("^\\S+ ", "")
+                    .strip();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void whatAShellWouldActOnIsText(String shell) throws IOException {
+        assertThat(execStart(shell, "--kubelet-arg=eviction-hard=memory.available<100Mi"))
+                .isEqualTo("\"server\" \"--kubelet-arg=eviction-hard=memory.available<100Mi\"");
+        assertThat(execStart(shell, "--node-label a=b;touch " + folder + "/made"))
+                .isEqualTo("\"server\" \"--node-label\" \"a=b;touch\" \"" + folder + "/made\"");
+        assertThat(folder.resolve("made")).doesNotExist();
+        assertThat(execStart(shell, "--node-label a=(x) `id` * # & | ~ {a,b}"))
+                .isEqualTo("\"server\" \"--node-label\" \"a=(x)\" \"`id`\" \"*\" \"#\" \"&\" \"|\" \"~\" \"{a,b}\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void whatSystemdWouldActOnIsEscaped(String shell) throws IOException {
+        assertThat(execStart(shell, "--x a$HOME 'b%n\nc'")).isEqualTo("\"server\" \"--x\" \"a$$HOME\" \"b%%n\\nc\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void quotesAndBackslashesKeepWordsTogether(String shell) throws IOException {
+        assertThat(execStart(shell, "--etcd-snapshot-schedule-cron '*/1 * * * *' --a=\"b 'c\\\" d\" e\\ f ''", "h i"))
+                .isEqualTo(
+                        "\"server\" \"--etcd-snapshot-schedule-cron\" \"*/1 * * * *\" \"--a=b 'c\\\" d\" \"e f\" \"\""
+                                + " \"h i\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void linesSeparateWordsWithAndWithoutABackslash(String shell) throws IOException {
+        assertThat(execStart(shell, "server \\\n  --a \\\n\t--b\n--c\\\nd\n"))
+                .isEqualTo("\"server\" \"--a\" \"--b\" \"--cd\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void tokensAndOtherVariablesAreKeptAsTyped(String shell) throws IOException {
+        run(script("--token pa$$word").with("K3S_NOTE", "a\nK3S_B=\"\\"), shell).expectSuccess();
+
+        assertThat(folder.resolve("units/k3s.service.env"))
+                .content()
+                .contains("K3S_TOKEN=\"pa$$word\"\n", "K3S_NOTE=\"a\nK3S_B=\\\"\\\\\"\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void theDatastoresPasswordIsInTheEnvironmentFileAlone(String shell) throws IOException {
+        String endpoint = "mysql://u:pa$$word@tcp(db:3306)/k3s";
+        for (String flag : List.of("--datastore-endpoint ", "--datastore-endpoint=")) {
+            assertThat(execStart(shell, flag + endpoint + " --debug")).isEqualTo("\"server\" \"--debug\"");
+            assertThat(folder.resolve("units/k3s.service.env"))
+                    .content()
+                    .contains("K3S_DATASTORE_ENDPOINT=\"" + endpoint + "\"\n")
+                    .contains("KVORUM_HIDDEN_FLAGS=\"datastore-endpoint\"\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void anotherAddressOfReleasesChangesNothingThatRestartsTheService(String shell) throws IOException {
+        Path environment = folder.resolve("units/k3s.service.env");
+        run(script("").with("GITHUB_URL", "/media/stick/release"), shell).expectSuccess();
+        String before = Files.readString(environment);
+
+        run(script("").with("GITHUB_URL", "http://mirror:8000"), shell).expectSuccess();
+
+        Path releases = folder.resolve("units/k3s.service.releases");
+        assertThat(environment).content().isEqualTo(before).contains("KVORUM_RELEASES_FILE=\"" + releases + "\"\n");
+        assertThat(releases).content().isEqualTo("http://mirror:8000\n");
+    }
+
+    @Test
+    void aUserWhoInstalledWithSudoIsAdvisedToUseSudo() throws IOException {
+        Path kubeconfig = Files.createFile(folder.resolve("k3s.yaml"));
+        Path copy = folder.resolve("install.sh");
+        Files.writeString(
+                copy,
+                Files.readString(Lab.repository().resolve("dist/install/install.sh"))
+                        .replace("/etc/rancher/k3s/k3s.yaml", kubeconfig.toString())
+                        .replace("/run/systemd/system", folder.toString()));
+        Shell starting = script("")
+                .with("INSTALL_K3S_SKIP_ENABLE", "")
+                .with("INSTALL_K3S_SKIP_START", "")
+                .with("INSTALL_K3S_FORCE_RESTART", "true");
+
+        List<String> install = List.of(DASH, copy.toString());
+        assertThat(starting.with("SUDO_USER", "").run(LIMIT, install).expectSuccess())
+                .contains("to list the nodes, run: k3s kubectl get nodes");
+        assertThat(starting.with("SUDO_USER", "admin").run(LIMIT, install).expectSuccess())
+                .contains("to list the nodes, run: sudo k3s kubectl get nodes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DASH, BUSYBOX})
+    void anUnterminatedQuoteIsReported(String shell) {
+        assertThat(run(script("--node-label 'a"), shell).expectFailure()).contains("INSTALL_K3S_EXEC", "quote");
+        assertThat(run(script("--node-label \"a"), shell).expectFailure()).contains("INSTALL_K3S_EXEC", "quote");
+    }
+}

@@ -1,0 +1,98 @@
+package io.kvorum.e2e.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.Lab;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests how the uninstaller treats data on other disks, which may also hold unrelated files. */
+final class UninstallTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String DISK = "/var/lib/disk";
+    private static final String VERSION = "1a2b".repeat(16);
+
+    @RegisterExtension
+    private final Lab lab = new Lab("remove", "10.112.0", 1);
+
+    @BeforeEach
+    void fillDisk() {
+        run("""
+                mkdir -p /etc/systemd/system %1$s/server/db %1$s/agent/etc %1$s/data/%2$s/bin %1$s/data/cni %1$s/data/photos
+                touch %1$s/data/%2$s/complete %1$s/data/photos/complete
+                ln -s %2$s %1$s/data/current
+                """.formatted(DISK, VERSION));
+    }
+
+    private String run(String script) {
+        return lab.exec("h1", LIMIT, "sh", "-euc", script).expectSuccess();
+    }
+
+    private void uninstall(String variables) {
+        run("""
+                {
+                  echo '#!/bin/sh'
+                  echo 'service=k3s bin=/usr/local/bin systemd=/etc/systemd/system environment=/etc/systemd/system/k3s.service.env'
+                  cat %1$s/uninstall.sh
+                } >/usr/local/bin/k3s-uninstall.sh
+                cp %1$s/killall.sh /usr/local/bin/k3s-killall.sh
+                chmod 755 /usr/local/bin/k3s-*.sh
+                %2$s k3s-uninstall.sh
+                """.formatted(Lab.repository().resolve("dist/install"), variables));
+    }
+
+    @Test
+    void onlyKvorumsFilesAreRemovedFromAnotherDisk() {
+        uninstall("K3S_DATA_DIR=" + DISK);
+
+        assertThat(run("find " + DISK + " -type f -o -type l -o -type d -empty"))
+                .isEqualTo(DISK + "/data/photos/complete\n");
+    }
+
+    @Test
+    void theDataDirectoryIsKnownFromTheInstallation() {
+        run("echo 'K3S_DATA_DIR=\"%s\"' >/etc/systemd/system/k3s.service.env".formatted(DISK));
+
+        uninstall("");
+
+        assertThat(run("ls " + DISK)).isEqualTo("data\n");
+    }
+
+    @Test
+    void killallAlsoKnowsTheDataDirectory() {
+        String mount = DISK + "/agent/containerd/tmpmounts/layer";
+        run("mkdir -p %1$s; mount -t tmpfs layer %1$s".formatted(mount));
+        run("echo 'K3S_DATA_DIR=\"%s\"' >/etc/systemd/system/k3s.service.env".formatted(DISK));
+
+        run("sh %s/killall.sh".formatted(Lab.repository().resolve("dist/install")));
+
+        assertThat(run("cat /proc/self/mounts")).doesNotContain(mount);
+    }
+
+    @Test
+    void filesOnMountsBelowTheKubeletDirectoryAreKept() {
+        run("mkdir -p /var/lib/kubelet/share /var/lib/kubelet/pods; mount -t tmpfs share /var/lib/kubelet/share");
+        run("touch /var/lib/kubelet/share/photo.jpg");
+
+        uninstall("");
+
+        assertThat(run("ls /var/lib/kubelet /var/lib/kubelet/share"))
+                .isEqualTo("/var/lib/kubelet:\nshare\n\n/var/lib/kubelet/share:\nphoto.jpg\n");
+    }
+
+    /** It outlives the service, for the containers' sake. */
+    @Test
+    void theContainerdOfThatDirectoryIsStopped() {
+        lab.spawn(
+                "h1",
+                "runtime",
+                List.of("sh", "-c", "sleep 600; : containerd --config " + DISK + "/agent/etc/containerd/config.toml"));
+
+        uninstall("K3S_DATA_DIR=" + DISK);
+
+        assertThat(lab.isRunning("h1", "runtime")).isFalse();
+    }
+}

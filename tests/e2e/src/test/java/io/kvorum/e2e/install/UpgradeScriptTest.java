@@ -1,0 +1,139 @@
+package io.kvorum.e2e.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.ImageScript;
+import io.kvorum.e2e.fixture.Shell;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how an upgrade Plan replaces a node's binary, with a fake node and fake releases. */
+final class UpgradeScriptTest {
+    private static final String WANTED = "v1.36.0+kvorum2";
+
+    @TempDir
+    private Path folder;
+
+    private ImageScript script;
+    private Path program;
+    private Path release;
+    /** The fake node's process, the only one that the script sees or stops. It is restarted when it exits, as by systemd. */
+    private Process process;
+
+    private CompletableFuture<Boolean> restarted;
+
+    @BeforeEach
+    void release() throws IOException {
+        script = new ImageScript(
+                "k3s-upgrade",
+                folder,
+                text -> text.replace("/host", "")
+                        .replace("/proc/", folder + "/proc/")
+                        .replace("/dev/termination-log", folder + "/said"));
+        script.provide("chroot", "exec \"$@\"");
+        script.provide("uname", "echo x86_64");
+        script.provide("sync", "");
+        process = new ProcessBuilder("sleep", "60").start();
+        File shown = shown().toFile();
+        File next = folder.resolve("proc/0").toFile();
+        restarted = process.onExit().thenApply(_ -> shown.renameTo(next));
+        program = folder.resolve("bin/k3s");
+        release = folder.resolve("releases/download/" + WANTED);
+        ImageScript.write(release.resolve("k3s"), programOf("wanted", WANTED));
+        new Shell()
+                .run(
+                        Duration.ofMinutes(1),
+                        List.of("sh", "-c", "cd \"$0\" && sha256sum k3s >sha256sum-amd64.txt", release.toString()))
+                .expectSuccess();
+    }
+
+    private static String programOf(String hash, String version) {
+        return "#!/bin/sh\nhash=%s\necho 'k3s version %s (kvorum)'\n".formatted(hash, version);
+    }
+
+    /** The process's directory in the fake /proc. */
+    private Path shown() {
+        return folder.resolve("proc/" + process.pid());
+    }
+
+    private void node(String hash, String version) throws IOException {
+        ImageScript.write(program, programOf(hash, version));
+        run(hash);
+    }
+
+    private void run(String hash) throws IOException {
+        Files.createDirectories(shown());
+        Files.writeString(shown().resolve("cmdline"), "java\0io.kvorum.cli.Main\0");
+        Path address = Files.writeString(folder.resolve("address"), folder.resolve("releases") + "\n");
+        Files.writeString(
+                shown().resolve("environ"),
+                "KVORUM_ARGUMENTS=server\037\0KVORUM_SELF=%s\0KVORUM_HOME=/data/%s\0KVORUM_RELEASES_FILE=%s\0"
+                        .formatted(program, hash, address));
+    }
+
+    @AfterEach
+    void end() {
+        process.destroyForcibly();
+        assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)); // The directory is removed next.
+    }
+
+    private Shell.Outcome upgrade() {
+        return script.run(
+                new Shell()
+                        .with("SYSTEM_UPGRADE_NODE_NAME", "till")
+                        .with("SYSTEM_UPGRADE_PLAN_LATEST_VERSION", WANTED.replace('+', '-')),
+                "upgrade");
+    }
+
+    @Test
+    void aNodeThatIsNewerThanThePlanKeepsItsBinary() throws IOException {
+        node("newer", "v1.36.0+kvorum10");
+
+        assertThat(upgrade().expectSuccess()).contains("is newer than " + WANTED);
+
+        assertThat(program).content().contains("hash=newer");
+        assertThat(process.isAlive()).isTrue();
+    }
+
+    @Test
+    void aDamagedDownloadChangesNothing() throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        Files.writeString(release.resolve("k3s"), "#", StandardOpenOption.APPEND);
+
+        assertThat(upgrade().expectFailure()).contains("is damaged");
+
+        assertThat(program).content().contains("hash=older");
+        assertThat(program.resolveSibling(".k3s.new")).doesNotExist();
+    }
+
+    @Test
+    void anOlderNodeIsUpgradedAndRestarted() throws IOException {
+        node("older", "v1.35.9+kvorum3");
+
+        upgrade().expectSuccess();
+
+        assertThat(program).content().contains("hash=wanted");
+        assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true);
+    }
+
+    /** An earlier attempt may have stopped between the two steps, for example at its deadline. */
+    @Test
+    void aNodeWhoseBinaryWasReplacedIsStillRestarted() throws IOException {
+        ImageScript.write(program, programOf("wanted", WANTED));
+        run("older");
+
+        upgrade().expectSuccess();
+
+        assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true);
+    }
+}

@@ -1,0 +1,79 @@
+package io.kvorum.e2e.manual;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The manual's commands that {@link ManualCommandsTest} does not run. Stateless. */
+final class CommandsTestedElsewhere {
+    private CommandsTestedElsewhere() {}
+
+    /** Maps each command to the test that covers it, or to the reason why it is not run. */
+    static Map<String, String> commands() {
+        Map<String, String> reasons = new LinkedHashMap<>();
+        String suite = "takes minutes, or runs this test";
+        for (String command : List.of(
+                "./check",
+                "./dev build",
+                "./dev differential",
+                "./dev fmt",
+                "./dev test -pl :mvcc",
+                "./dev simulate 1000 runs",
+                "./dev simulate SEED",
+                "./dev ha",
+                "./dev runbook",
+                "./dev pages",
+                "./dev upgrade",
+                "./dev postgres",
+                "./dev traefik",
+                "./dev clients",
+                "./dev helm",
+                "./dev torture",
+                "./dev fuzz",
+                "./dev vm",
+                "./dev arm64",
+                "./dev lock",
+                "./dev release --arch arm64",
+                "./dev bench",
+                "./dev bench ha",
+                "./dev bench etcd",
+                "./dev bench kubernetes",
+                "./dev bench datastores")) {
+            reasons.put(command, suite);
+        }
+        reasons.put("./dev", "ManualCommandsTest checks its usage text");
+        reasons.put("./dev release", "creates the release that the lab hosts install");
+        reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");
+        reasons.put("./quickstart", "needs five hosts; QuickStartTest runs it with one server");
+        for (String command : List.of(
+                "./quickstart one",
+                "./quickstart down",
+                "export KUBECONFIG=$(./dev kubeconfig)",
+                "dist/target/kvorum/bin/kubectl get pods -A")) {
+            reasons.put(command, "QuickStartTest runs it");
+        }
+        reasons.put("--edge-failover", "EdgeFailOverTest sets it on all servers");
+        reasons.put("CRON_TZ=Europe/Vienna", "the snapshot schedule tests use it");
+        reasons.put("http://USER:PASSWORD@HOST:PORT", "the S3 tests use a proxy with a password");
+        reasons.put("kubectl describe addon -n kube-system", "OneServerTest runs it");
+        for (String command : List.of(
+                "kubectl get helmchart -A",
+                "kubectl logs -n kube-system job/helm-install-shop",
+                "kubectl explain helmchart.spec")) {
+            reasons.put(command, "ApiBreadthTest runs it with the page's HelmChart");
+        }
+        reasons.put("kubectl logs -n kube-system deployment/traefik", "ServiceNetworkTest runs it");
+        reasons.put("kubectl describe helmchartconfig -n kube-system traefik", "TraefikValuesTest runs it");
+        reasons.put(
+                "kubectl annotate node till-1 kvorum.io/servicelb-addresses=100.64.0.0/10,127.0.0.1",
+                "TraefikRoutesTest sets this annotation");
+        reasons.put(
+                "kubectl label node till-1 svccontroller.k3s.cattle.io/enablelb=true",
+                "ServiceNetworkTest sets this label");
+        reasons.put("kubectl get ingress -A -o yaml | kubectl replace -f -", "runs on K3s, before the migration");
+        reasons.put(
+                "k3s server --cluster-reset --cluster-reset-restore-path=NAME --etcd-s3 ...",
+                "needs a bucket; the S3 tests restore from one");
+        return reasons;
+    }
+}

@@ -1,0 +1,73 @@
+package io.kvorum.e2e.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.ImageScript;
+import io.kvorum.e2e.fixture.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the commands that a HelmChart's Job runs, with a fake Helm. */
+final class HelmScriptTest {
+    private static final int ABORTED = 65;
+
+    @TempDir
+    private Path folder;
+
+    /** Helm names the file that it fetches as the address does. */
+    @Test
+    void aChartIsInstalledWhateverItsUrlSuffix() throws IOException {
+        ImageScript script = script("""
+                case $1 in
+                  pull) : >"$4/${2##*/}" ;;
+                  list) echo "[]" ;;
+                  upgrade) [ -e "$4" ] && echo "installs ${4##*/}" ;;
+                esac""");
+
+        String said = script.run(chart().with("CHART", "https://charts.example/shop.tar.gz"), "install")
+                .expectSuccess();
+
+        assertThat(said).contains("installs shop.tar.gz");
+    }
+
+    /** The namespace may still be created later. */
+    @Test
+    void onlyAReleaseThatIsThereIsLeftToPeople() throws IOException {
+        ImageScript script = script("""
+                case $1 in
+                  pull) : >"$4/shop.tgz" ;;
+                  list) cat "%1$s/releases" ;;
+                  upgrade) cp "%1$s/failed" "%1$s/releases"; exit 1 ;;
+                esac""".formatted(folder));
+        Shell shell = chart().with("FAILURE_POLICY", "abort");
+
+        Files.writeString(folder.resolve("releases"), "[]");
+        Files.writeString(folder.resolve("failed"), "[]");
+        assertThat(script.run(shell, "install").exitCode()).isEqualTo(1);
+
+        Files.writeString(folder.resolve("failed"), "[{\"name\":\"shop\",\"status\":\"failed\"}]");
+        assertThat(script.run(shell, "install").exitCode()).isEqualTo(ABORTED);
+    }
+
+    private ImageScript script(String helm) throws IOException {
+        Files.createDirectories(folder.resolve("tmp"));
+        var script = new ImageScript(
+                "helm",
+                folder,
+                text -> text.replace("/tmp/", folder + "/tmp/").replace("/dev/termination-log", folder + "/said"));
+        script.provide("helm", helm);
+        return script;
+    }
+
+    private static Shell chart() {
+        return new Shell()
+                .with("NAME", "shop")
+                .with("CHART", "shop")
+                .with("TARGET_NAMESPACE", "shop")
+                .with("KUBERNETES_SERVICE_HOST", "10.43.0.1")
+                .with("KUBERNETES_SERVICE_PORT", "443");
+    }
+}
