@@ -97,9 +97,9 @@ final class InProcessHttpClient
     @Override
     public CompletableFuture<WebSocketResponse> buildWebSocketDirect(
             StandardWebSocketBuilder builder, WebSocket.Listener listener) {
-        var refusal = new WebSocketUpgradeResponse(builder.asHttpRequest(), 400);
+        var rejection = new WebSocketUpgradeResponse(builder.asHttpRequest(), 400);
         return CompletableFuture.completedFuture(
-                new WebSocketResponse(refusal, new WebSocketHandshakeException(refusal)));
+                new WebSocketResponse(rejection, new WebSocketHandshakeException(rejection)));
     }
 
     @Override

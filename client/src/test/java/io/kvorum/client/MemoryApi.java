@@ -23,12 +23,12 @@ import tools.jackson.databind.node.ObjectNode;
 /** An in-memory API server for tests: create, read, list, watch, update, patch, delete and bind, without validation. Thread-safe. */
 public final class MemoryApi implements Endpoint {
     /** A rejected request with its HTTP status code. */
-    private static final class Refused extends RuntimeException {
+    private static final class Rejected extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final int code;
         private final String reason;
 
-        Refused(int code, String reason, String message) {
+        Rejected(int code, String reason, String message) {
             super(message);
             this.code = code;
             this.reason = reason;
@@ -72,7 +72,7 @@ public final class MemoryApi implements Endpoint {
     }
 
     /** Rejects the next write with this method and path, as a webhook can. */
-    public synchronized void refuseOnce(String write) {
+    public synchronized void rejectOnce(String write) {
         forbidden = write;
     }
 
@@ -101,15 +101,15 @@ public final class MemoryApi implements Endpoint {
                     writes.add(write);
                     if (write.equals(forbidden)) {
                         forbidden = "";
-                        throw new Refused(403, "Forbidden", "a webhook denied the request");
+                        throw new Rejected(403, "Forbidden", "a webhook denied the request");
                     }
                     answer = write(exchange, body);
                     notifyAll();
                 }
                 send(exchange, exchange.method().equals("POST") ? 201 : 200, answer);
             }
-        } catch (Refused refused) {
-            send(exchange, refused.code, status(refused));
+        } catch (Rejected rejected) {
+            send(exchange, rejected.code, status(rejected));
         }
     }
 
@@ -217,7 +217,7 @@ public final class MemoryApi implements Endpoint {
                 }
                 yield delete(target, options);
             }
-            default -> throw new Refused(405, "MethodNotAllowed", "no such verb");
+            default -> throw new Rejected(405, "MethodNotAllowed", "no such verb");
         };
     }
 
@@ -243,7 +243,7 @@ public final class MemoryApi implements Endpoint {
         }
         Target at = new Target(target.resource, target.namespace, name, "");
         if (objects.containsKey(at.key())) {
-            throw new Refused(409, "AlreadyExists", name + " already exists");
+            throw new Rejected(409, "AlreadyExists", name + " already exists");
         }
         if (!target.namespace.isEmpty()) {
             checkNamespace(target.namespace);
@@ -269,10 +269,10 @@ public final class MemoryApi implements Endpoint {
     private void checkNamespace(String name) {
         JsonNode namespace = objects.get("namespaces//" + name);
         if (namespace == null && !name.equals("default")) {
-            throw new Refused(404, "NotFound", "namespaces \"" + name + "\" not found");
+            throw new Rejected(404, "NotFound", "namespaces \"" + name + "\" not found");
         }
         if (namespace != null && namespace.path("metadata").has("deletionTimestamp")) {
-            throw new Refused(403, "Forbidden", "because it is being terminated");
+            throw new Rejected(403, "Forbidden", "because it is being terminated");
         }
     }
 
@@ -282,7 +282,7 @@ public final class MemoryApi implements Endpoint {
         if (!expected.isEmpty()
                 && !expected.equals(
                         before.path("metadata").path("resourceVersion").asString())) {
-            throw new Refused(409, "Conflict", "the object has been modified");
+            throw new Rejected(409, "Conflict", "the object has been modified");
         }
         ObjectNode after = before.deepCopy();
         if (target.subresource.equals("status") || target.subresource.equals("approval")) {
@@ -344,7 +344,7 @@ public final class MemoryApi implements Endpoint {
         ObjectNode before = existing(target);
         String uid = options.path("preconditions").path("uid").asString("");
         if (!uid.isEmpty() && !uid.equals(before.path("metadata").path("uid").asString())) {
-            throw new Refused(409, "Conflict", "the uid in the precondition does not match");
+            throw new Rejected(409, "Conflict", "the uid in the precondition does not match");
         }
         ObjectNode after = before.deepCopy();
         ArrayNode finalizers = metadata(after).withArray("/finalizers");
@@ -395,7 +395,7 @@ public final class MemoryApi implements Endpoint {
         Target pod = new Target(target.resource, target.namespace, target.name, "");
         ObjectNode before = existing(pod);
         if (before.path("spec").has("nodeName")) {
-            throw new Refused(409, "Conflict", "pod is already assigned to a node");
+            throw new Rejected(409, "Conflict", "pod is already assigned to a node");
         }
         ObjectNode after = before.deepCopy();
         after.withObject("/spec")
@@ -430,7 +430,7 @@ public final class MemoryApi implements Endpoint {
     private ObjectNode existing(Target target) {
         ObjectNode found = objects.get(new Target(target.resource, target.namespace, target.name, "").key());
         if (found == null) {
-            throw new Refused(404, "NotFound", target.resource.groupResource() + " \"" + target.name + "\" not found");
+            throw new Rejected(404, "NotFound", target.resource.groupResource() + " \"" + target.name + "\" not found");
         }
         return found;
     }
@@ -473,7 +473,7 @@ public final class MemoryApi implements Endpoint {
         ApiResource resource = resources.stream()
                 .filter(known -> known.group().equals(group) && known.plural().equals(plural))
                 .findFirst()
-                .orElseThrow(() -> new Refused(404, "NotFound", "the server could not find " + path));
+                .orElseThrow(() -> new Rejected(404, "NotFound", "the server could not find " + path));
         String name = parts.length > at + 1 ? parts[at + 1] : "";
         return new Target(resource, namespace, name, parts.length > at + 2 ? parts[at + 2] : "");
     }
@@ -501,14 +501,14 @@ public final class MemoryApi implements Endpoint {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    private static ObjectNode status(Refused refused) {
+    private static ObjectNode status(Rejected rejected) {
         return JSON.createObjectNode()
                 .put("kind", "Status")
                 .put("apiVersion", "v1")
                 .put("status", "Failure")
-                .put("code", refused.code)
-                .put("reason", refused.reason)
-                .put("message", refused.getMessage());
+                .put("code", rejected.code)
+                .put("reason", rejected.reason)
+                .put("message", rejected.getMessage());
     }
 
     private static void send(Exchange exchange, int code, ObjectNode body) throws IOException {

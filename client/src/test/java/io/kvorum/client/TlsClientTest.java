@@ -38,11 +38,11 @@ class TlsClientTest {
     private HttpsServer server;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void start() {
-        authority = CertificateAuthority.openOrCreate(folder, "ca", "test-ca", InstantSource.system());
+        authority = CertificateAuthority.openOrCreate(directory, "ca", "test-ca", InstantSource.system());
         trust = Trust.in(authority.chain());
         var keys = new ReloadableKeyManager(authority.issue(LeafProfile.server("server", List.of("127.0.0.1"))));
         Endpoint endpoint = exchange -> {

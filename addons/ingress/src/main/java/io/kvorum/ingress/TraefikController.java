@@ -49,7 +49,7 @@ public final class TraefikController implements AutoCloseable {
     private static final ObjectKey NODES = ObjectKey.ofCluster("nodes");
 
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(20);
-    private static final int MOST_PAUSE_NODES = 500;
+    private static final int MAX_PAUSE_NODES = 500;
 
     private final ObjectApi api;
     private final boolean hasServiceLb;
@@ -168,7 +168,7 @@ public final class TraefikController implements AutoCloseable {
         Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
         ClusterState site = site();
         pauseEndNanos = System.nanoTime()
-                + PAUSE_PER_NODE.toNanos() * Math.min(site.nodes().size(), MOST_PAUSE_NODES);
+                + PAUSE_PER_NODE.toNanos() * Math.min(site.nodes().size(), MAX_PAUSE_NODES);
         try {
             review.choose(config, site, isUpgrading).ifPresent(choice -> install(choice, isUpgrading));
         } catch (Installation.NotServedYet e) {

@@ -33,19 +33,21 @@ public final class LocalStorage implements AutoCloseable {
 
     /**
      * @param client authorized to call kubelets
-     * @param folder the storage path of nodes that the ConfigMap does not list
+     * @param directory the storage path of nodes that the ConfigMap does not list
      * @param host the leading server, for events
      */
-    public LocalStorage(KubernetesClient client, Informers informers, String folder, String host, InstantSource clock) {
+    public LocalStorage(
+            KubernetesClient client, Informers informers, String directory, String host, InstantSource clock) {
         var api = new ObjectApi(client);
-        var paths = new StoragePaths(api, folder);
-        var folders = new NodeDirectories(client, paths);
+        var paths = new StoragePaths(api, directory);
+        var directories = new NodeDirectories(client, paths);
         events = new EventRecorder(api, LocalPathClass.PROVISIONER, host, clock);
-        var maker = new VolumeProvisioner(api, informers, paths, folders, events);
-        var remover = new VolumeDeleter(api, informers, folders, events, clock);
+        var maker = new VolumeProvisioner(api, informers, paths, directories, events);
+        var remover = new VolumeDeleter(api, informers, directories, events, clock);
         makers = new ControlLoop("local-path-provisioner", WORKERS, maker::make);
         removers = new ControlLoop("local-path-remover", WORKERS, remover::remove);
-        growers = new ControlLoop("local-path-resizer", 1, new VolumeResizer(api, informers, folders, events)::grow);
+        growers =
+                new ControlLoop("local-path-resizer", 1, new VolumeResizer(api, informers, directories, events)::grow);
         firstObjects = new ControlLoop("local-path-objects", 1, key -> {
             new LocalStorageSetup(api, paths).settle();
             return Result.done();

@@ -42,11 +42,11 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
      *
      * @throws IllegalStateException if it would be outside that path, or could belong to another claim
      */
-    String folder(String volume, PersistentVolumeClaim claim) {
+    String directory(String volume, PersistentVolumeClaim claim) {
         ObjectMeta metadata = claim.getMetadata();
         String plain = ACTION.matcher(text).replaceAll("");
         if (plain.contains("{{") || plain.contains("}}")) {
-            throw refused("its braces do not match");
+            throw rejected("its braces do not match");
         }
         String written = ACTION.matcher(text)
                 .replaceAll(
@@ -55,11 +55,11 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
                 .filter(name -> !name.isEmpty() && !name.equals("."))
                 .toList();
         if (written.startsWith("/") || names.isEmpty() || names.contains("..")) {
-            throw refused("\"%s\" is not a subdirectory of the storage path".formatted(written));
+            throw rejected("\"%s\" is not a subdirectory of the storage path".formatted(written));
         }
         List<String> own = List.of(metadata.getNamespace(), metadata.getName());
         if (!mayBeginOtherwise && (names.size() < 2 || !names.subList(0, 2).equals(own))) {
-            throw refused(("\"%s\" could collide with the directory of another claim; start the pattern with {{ "
+            throw rejected(("\"%s\" could collide with the directory of another claim; start the pattern with {{ "
                             + ".PVC.Namespace }}/{{ .PVC.Name }}, or set %s to \"true\" if the pattern always yields a unique "
                             + "directory")
                     .formatted(written, UNSAFE));
@@ -81,7 +81,7 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
     private String entry(String action, ObjectMeta claim) {
         Matcher entry = ENTRY.matcher(action);
         if (!entry.matches()) {
-            throw refused(
+            throw rejected(
                     "unknown field \"%s\"; use .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels or .PVC.Annotations"
                             .formatted(action));
         }
@@ -92,7 +92,7 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
         return Optional.ofNullable(entries).map(found -> found.get(key)).orElse("");
     }
 
-    private IllegalStateException refused(String why) {
+    private IllegalStateException rejected(String why) {
         return new IllegalStateException("invalid pathPattern %s in the StorageClass: %s".formatted(text, why));
     }
 }

@@ -56,22 +56,22 @@ final class StoragePaths {
      */
     String of(String node, String volume, StorageClass storageClass) {
         JsonNode map = field(config(storageClass), "nodePathMap");
-        List<String> folders = paths(map, node).or(() -> paths(map, OTHER_NODES)).orElse(List.of(preset)).stream()
+        List<String> directories = paths(map, node).or(() -> paths(map, OTHER_NODES)).orElse(List.of(preset)).stream()
                 .map(StoragePaths::absolute)
                 .toList();
-        if (folders.isEmpty()) {
+        if (directories.isEmpty()) {
             throw new IllegalStateException(
                     "node \"%s\" has no storage paths in the ConfigMap %s".formatted(node, CONFIG));
         }
         Optional<String> wanted = Optional.ofNullable(storageClass.getParameters())
                 .flatMap(parameters -> Optional.ofNullable(parameters.get("nodePath")))
                 .map(StoragePaths::absolute);
-        if (wanted.isPresent() && !folders.contains(wanted.get())) {
+        if (wanted.isPresent() && !directories.contains(wanted.get())) {
             throw new IllegalStateException(
                     "the StorageClass requires the path %s, but the ConfigMap %s lists %s for node \"%s\""
-                            .formatted(wanted.get(), CONFIG, folders, node));
+                            .formatted(wanted.get(), CONFIG, directories, node));
         }
-        return wanted.orElse(folders.get(Math.floorMod(volume.hashCode(), folders.size())));
+        return wanted.orElse(directories.get(Math.floorMod(volume.hashCode(), directories.size())));
     }
 
     /**
@@ -85,7 +85,7 @@ final class StoragePaths {
                 new VolumeDirectory(slash == 0 ? "/" : path.substring(0, slash), path.substring(slash + 1));
         return itself.isNamedAfterVolume()
                 ? itself
-                : Stream.concat(Stream.of(preset), folders(config()))
+                : Stream.concat(Stream.of(preset), directories(config()))
                         .filter(root -> path.startsWith(root + "/"))
                         .max(Comparator.comparingInt(String::length))
                         .map(root -> new VolumeDirectory(root, path.substring(root.length() + 1)))
@@ -95,9 +95,9 @@ final class StoragePaths {
     }
 
     /** The storage paths of all nodes and classes. */
-    private static Stream<String> folders(JsonNode config) {
+    private static Stream<String> directories(JsonNode config) {
         return config.isContainer()
-                ? config.values().stream().flatMap(StoragePaths::folders)
+                ? config.values().stream().flatMap(StoragePaths::directories)
                 : Stream.of(config.asString(""))
                         .filter(text -> text.startsWith("/") && text.length() > 1)
                         .map(StoragePaths::absolute);

@@ -31,15 +31,19 @@ final class VolumeDeleter {
     private static final String BY_DIRECTORY = "local-path-directory";
 
     private final ObjectApi api;
-    private final NodeDirectories folders;
+    private final NodeDirectories directories;
     private final EventRecorder events;
     private final Informer<PersistentVolume> volumes;
     private final InstantSource clock;
 
     VolumeDeleter(
-            ObjectApi api, Informers informers, NodeDirectories folders, EventRecorder events, InstantSource clock) {
+            ObjectApi api,
+            Informers informers,
+            NodeDirectories directories,
+            EventRecorder events,
+            InstantSource clock) {
         this.api = api;
-        this.folders = folders;
+        this.directories = directories;
         this.events = events;
         this.volumes = informers.of(PersistentVolume.class);
         this.clock = clock;
@@ -185,14 +189,14 @@ final class VolumeDeleter {
     private void remove(PersistentVolume volume) {
         Optional<String> path = pathOf(volume);
         boolean isShared = VolumeMatch.requiredNodes(volume).isEmpty();
-        Optional<Node> node = isShared ? folders.anyNode() : folders.nodeOf(volume);
+        Optional<Node> node = isShared ? directories.anyNode() : directories.nodeOf(volume);
         if (isShared && node.isEmpty()) {
             throw new IllegalStateException("no node is Ready to delete the directory of "
                     + volume.getMetadata().getName());
         }
         if (path.isPresent() && node.isPresent() && !isNamedByAnother(volume, path.get())) {
             try {
-                folders.remove(volume, node.get().getMetadata().getName(), path.get());
+                directories.remove(volume, node.get().getMetadata().getName(), path.get());
             } catch (RuntimeException e) { // reported as an Event on the volume, and retried
                 events.warning(volume, "VolumeFailedDelete", String.valueOf(e.getMessage()));
                 throw e;

@@ -33,15 +33,15 @@ final class VolumeProvisioner {
 
     private final ObjectApi api;
     private final StoragePaths paths;
-    private final NodeDirectories folders;
+    private final NodeDirectories directories;
     private final EventRecorder events;
     private final Informer<PersistentVolumeClaim> claims;
 
     VolumeProvisioner(
-            ObjectApi api, Informers informers, StoragePaths paths, NodeDirectories folders, EventRecorder events) {
+            ObjectApi api, Informers informers, StoragePaths paths, NodeDirectories directories, EventRecorder events) {
         this.api = api;
         this.paths = paths;
-        this.folders = folders;
+        this.directories = directories;
         this.events = events;
         this.claims = informers.of(PersistentVolumeClaim.class);
     }
@@ -86,20 +86,21 @@ final class VolumeProvisioner {
                 .orElseThrow(() ->
                         new IllegalStateException("the StorageClass does not exist, so the reclaim policy is unknown"));
         Optional<String> shared = paths.shared(storageClass);
-        refuseWhatNoFolderCanGive(claim, shared.isPresent());
+        rejectWhatNoDirectoryCanGive(claim, shared.isPresent());
         Node node = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
                 .flatMap(selected -> api.find(Node.class, ObjectKey.ofCluster(selected)))
-                .or(() -> shared.isPresent() ? folders.anyNode() : Optional.empty())
+                .or(() -> shared.isPresent() ? directories.anyNode() : Optional.empty())
                 .orElseThrow(
                         () -> new IllegalStateException(
                                 "no node is selected for the claim; use a StorageClass whose volumeBindingMode is WaitForFirstConsumer"));
         String on = node.getMetadata().getName();
         Optional<PathPattern> named = PathPattern.of(storageClass);
-        String folder = named.map(pattern -> pattern.folder(name, claim))
-                .orElseGet(() -> folderName(name, ObjectKey.of(claim)));
-        VolumeDirectory place = new VolumeDirectory(shared.orElseGet(() -> paths.of(on, name, storageClass)), folder);
+        String directory = named.map(pattern -> pattern.directory(name, claim))
+                .orElseGet(() -> directoryName(name, ObjectKey.of(claim)));
+        VolumeDirectory place =
+                new VolumeDirectory(shared.orElseGet(() -> paths.of(on, name, storageClass)), directory);
         if (named.isPresent()) {
-            refuseWhatIsToBeRemoved(claim, node, place);
+            rejectWhatIsToBeRemoved(claim, node, place);
         }
         PersistentVolumeBuilder volume = volume(name, claim, storageClass, on);
         var target = new HelperPods.Target(name, on, place, bytes(claim), shared.isPresent());
@@ -108,10 +109,10 @@ final class VolumeProvisioner {
             volume.editSpec()
                     .withHostPath(new HostPathVolumeSource(place.path(), "Directory"))
                     .endSpec();
-            folders.makeOnShare(target);
+            directories.makeOnShare(target);
         } else {
             place(volume, claim, storageClass, node, place);
-            isLimited = folders.make(target);
+            isLimited = directories.make(target);
         }
         api.createIfAbsent(volume.build());
         events.normal(
@@ -121,7 +122,7 @@ final class VolumeProvisioner {
     }
 
     /** A recreated claim may get the directory of the previous claim with its name. New data would then be deleted with the old. */
-    private void refuseWhatIsToBeRemoved(PersistentVolumeClaim claim, Node node, VolumeDirectory place) {
+    private void rejectWhatIsToBeRemoved(PersistentVolumeClaim claim, Node node, VolumeDirectory place) {
         api.client().persistentVolumes().list().getItems().stream()
                 .filter(volume ->
                         VolumeDeleter.isOfEarlierClaim(volume, claim) && VolumeMatch.isReachable(volume, node))
@@ -152,7 +153,7 @@ final class VolumeProvisioner {
         return api.find(StorageClass.class, ObjectKey.ofCluster(VolumeMatch.className(claim)));
     }
 
-    private static void refuseWhatNoFolderCanGive(PersistentVolumeClaim claim, boolean isShared) {
+    private static void rejectWhatNoDirectoryCanGive(PersistentVolumeClaim claim, boolean isShared) {
         if (!isShared && !MODES.containsAll(claim.getSpec().getAccessModes())) {
             throw new IllegalStateException("a node-local volume supports only ReadWriteOnce and ReadWriteOncePod, not "
                     + claim.getSpec().getAccessModes());
@@ -167,7 +168,7 @@ final class VolumeProvisioner {
     }
 
     /** Uses K3s's naming, so that users can find a claim's data by its name. */
-    private static String folderName(String volume, ObjectKey claim) {
+    private static String directoryName(String volume, ObjectKey claim) {
         String full = volume + "_" + claim.namespace() + "_" + claim.name();
         return full.length() > LONGEST_NAME ? volume : full;
     }

@@ -23,13 +23,13 @@ final class VolumeResizer {
     private static final String STORAGE = "storage";
 
     private final ObjectApi api;
-    private final NodeDirectories folders;
+    private final NodeDirectories directories;
     private final EventRecorder events;
     private final Informer<PersistentVolumeClaim> claims;
 
-    VolumeResizer(ObjectApi api, Informers informers, NodeDirectories folders, EventRecorder events) {
+    VolumeResizer(ObjectApi api, Informers informers, NodeDirectories directories, EventRecorder events) {
         this.api = api;
-        this.folders = folders;
+        this.directories = directories;
         this.events = events;
         this.claims = informers.of(PersistentVolumeClaim.class);
     }
@@ -42,10 +42,11 @@ final class VolumeResizer {
     /** If the node was deleted, so was the directory. */
     private boolean limit(PersistentVolume volume, long bytes) {
         Optional<String> path = VolumeDeleter.pathOf(volume);
-        Optional<Node> node = VolumeMatch.requiredNodes(volume).isEmpty() ? Optional.empty() : folders.nodeOf(volume);
+        Optional<Node> node =
+                VolumeMatch.requiredNodes(volume).isEmpty() ? Optional.empty() : directories.nodeOf(volume);
         return path.isPresent()
                 && node.isPresent()
-                && folders.resize(node.get().getMetadata().getName(), path.get(), bytes);
+                && directories.resize(node.get().getMetadata().getName(), path.get(), bytes);
     }
 
     private void grow(PersistentVolumeClaim claim) {

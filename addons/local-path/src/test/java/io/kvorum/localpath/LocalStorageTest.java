@@ -28,10 +28,10 @@ class LocalStorageTest {
         PersistentVolumeClaim claim = api.create(claim("data", "ReadWriteOnce"));
         String uid = claim.getMetadata().getUid();
         ObjectKey name = ObjectKey.ofCluster("pvc-" + uid);
-        String folder = "pvc-%s_default_data".formatted(uid);
+        String directory = "pvc-%s_default_data".formatted(uid);
 
         eventually(() -> assertThat(api.find(PersistentVolume.class, name)).hasValueSatisfying(volume -> {
-            assertThat(volume.getSpec().getLocal().getPath()).isEqualTo("/data/volumes/" + folder);
+            assertThat(volume.getSpec().getLocal().getPath()).isEqualTo("/data/volumes/" + directory);
             assertThat(volume.getSpec().getClaimRef().getUid()).isEqualTo(uid);
             assertThat(volume.getSpec().getPersistentVolumeReclaimPolicy()).isEqualTo("Delete");
             assertThat(volume.getSpec()
@@ -45,13 +45,13 @@ class LocalStorageTest {
                     .containsExactly("box-a");
         }));
         assertThat(cluster.asked)
-                .containsExactly("PUT /api/v1/nodes/a/proxy/localVolumes/%s in /data/volumes".formatted(folder));
+                .containsExactly("PUT /api/v1/nodes/a/proxy/localVolumes/%s in /data/volumes".formatted(directory));
 
         cluster.release(name);
 
         eventually(() -> assertThat(api.find(PersistentVolume.class, name)).isEmpty());
         assertThat(cluster.asked)
-                .contains("DELETE /api/v1/nodes/a/proxy/localVolumes/%s in /data/volumes".formatted(folder));
+                .contains("DELETE /api/v1/nodes/a/proxy/localVolumes/%s in /data/volumes".formatted(directory));
     }
 
     @Test

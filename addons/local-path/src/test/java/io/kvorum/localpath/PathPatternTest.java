@@ -34,9 +34,9 @@ class PathPatternTest {
     void theDirectoryNameFollowsTheGoTemplate(String pattern, String answer) {
         String said;
         try {
-            said = new PathPattern(pattern, false).folder("pvc-1", CLAIM);
-        } catch (IllegalStateException refused) {
-            said = refused.getMessage();
+            said = new PathPattern(pattern, false).directory("pvc-1", CLAIM);
+        } catch (IllegalStateException rejected) {
+            said = rejected.getMessage();
         }
 
         assertThat(said).contains(answer);
@@ -44,7 +44,7 @@ class PathPatternTest {
 
     @Test
     void anAdministratorCanAllowUnsafePatterns() {
-        assertThat(new PathPattern("{{ .PVC.Namespace }}_{{ .PVC.Name }}", true).folder("pvc-1", CLAIM))
+        assertThat(new PathPattern("{{ .PVC.Namespace }}_{{ .PVC.Name }}", true).directory("pvc-1", CLAIM))
                 .isEqualTo("shop_db");
     }
 
@@ -58,7 +58,7 @@ class PathPatternTest {
                 "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ index .PVC.Annotations \"example.com/folder\" }}/../x"
             })
     void noPatternEscapesTheStoragePath(String pattern) {
-        assertThatThrownBy(() -> new PathPattern(pattern, true).folder("pvc-1", CLAIM))
+        assertThatThrownBy(() -> new PathPattern(pattern, true).directory("pvc-1", CLAIM))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("is not a subdirectory of the storage path");
     }

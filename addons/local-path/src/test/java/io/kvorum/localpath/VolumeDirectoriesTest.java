@@ -96,8 +96,8 @@ class VolumeDirectoriesTest {
         String said;
         try {
             said = new StoragePaths(api, "/data/volumes").of("a", "pvc-1", disks);
-        } catch (IllegalStateException refused) {
-            said = refused.getMessage();
+        } catch (IllegalStateException rejected) {
+            said = rejected.getMessage();
         }
 
         assertThat(said).contains(answer);
@@ -129,19 +129,19 @@ class VolumeDirectoriesTest {
         cluster.say(volumeBefore, "Bound");
         api.delete(before, ObjectApi.Dependents.BACKGROUND);
 
-        PersistentVolumeClaim anew = api.create(claimOf("named"));
+        PersistentVolumeClaim again = api.create(claimOf("named"));
 
         cluster.awaitEvent("ProvisioningFailed", "to be deleted with the volume " + volumeBefore.name() + " before");
-        cluster.awaitNoNode(ObjectKey.of(anew));
+        cluster.awaitNoNode(ObjectKey.of(again));
         cluster.release(volumeBefore);
         eventually(
                 () -> assertThat(api.find(PersistentVolume.class, volumeBefore)).isEmpty());
         // as the scheduler does when it retries
         api.mergePatch(
                 PersistentVolumeClaim.class,
-                ObjectKey.of(anew),
+                ObjectKey.of(again),
                 "{\"metadata\":{\"annotations\":{\"%s\":\"a\"}}}".formatted(VolumeAnnotations.SELECTED_NODE));
-        cluster.volumeOf(anew);
+        cluster.volumeOf(again);
         assertThat(cluster.asked)
                 .containsExactly(
                         "PUT default/data below /data/volumes",

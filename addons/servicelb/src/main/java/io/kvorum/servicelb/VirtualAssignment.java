@@ -68,17 +68,17 @@ final class VirtualAssignment {
 
     Outcome serve(Service service) {
         if ("Local".equals(service.getSpec().getExternalTrafficPolicy())) {
-            return refusal(
+            return rejection(
                     "a virtual IP is held by one server, which may not run the pods; set externalTrafficPolicy to Cluster");
         }
         Optional<String> named = named(pool, service);
         if (named.filter(ofNodes::contains).isPresent()) {
-            return refusal(
+            return rejection(
                     "%s is a node's address; remove it from --virtual-ip-pool on the servers".formatted(named.get()));
         }
         Optional<String> address = named.or(() -> present(service)).or(this::free);
         if (address.isEmpty()) {
-            return refusal(
+            return rejection(
                     pool.isEmpty()
                             ? "no virtual IPs are configured; start the servers with --virtual-ip-pool"
                             : "all addresses of --virtual-ip-pool are in use");
@@ -89,13 +89,13 @@ final class VirtualAssignment {
                 .toList();
         Optional<NodePort> busy = wanted.stream().filter(ports::containsKey).findFirst();
         if (busy.isPresent()) {
-            return refusal("%s uses port %s of %s".formatted(ports.get(busy.get()), busy.get(), address.get()));
+            return rejection("%s uses port %s of %s".formatted(ports.get(busy.get()), busy.get(), address.get()));
         }
         wanted.forEach(port -> ports.put(port, HostPorts.holder(service)));
         return new Outcome(List.of(address.get()), Optional.empty());
     }
 
-    private static Outcome refusal(String why) {
+    private static Outcome rejection(String why) {
         return new Outcome(List.of(), Optional.of("no load balancer: " + why));
     }
 

@@ -26,8 +26,8 @@ class AdmissionPoliciesTest {
     private RunningServer.Client admin;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
     }
 
@@ -104,8 +104,8 @@ class AdmissionPoliciesTest {
                  {'expression':'authorizer.group(\\"\\").resource(\\"pods\\").namespace(\\"deny\\").check(\\"get\\").allowed()'}]""");
         bind("deny", "Deny", "");
 
-        Answer refused = awaitMap("deny", "'a':'1','b':'2'", answer -> answer.code() == 403);
-        assertThat(refused.at("/message").asString())
+        Answer rejected = awaitMap("deny", "'a':'1','b':'2'", answer -> answer.code() == 403);
+        assertThat(rejected.at("/message").asString())
                 .isEqualTo("configmaps \"m\" is forbidden: ValidatingAdmissionPolicy 'deny' with binding 'deny-binding'"
                         + " denied request: 2 keys for system:admin in deny");
         assertThat(admin.get("/metrics").text())
@@ -137,11 +137,11 @@ class AdmissionPoliciesTest {
 
         String path = "/api/v1/namespaces/tokens/serviceaccounts/robot/token";
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-        Answer refused = admin.post(path, "{'spec':{'expirationSeconds':7200}}");
-        while (refused.code() == 201 && System.nanoTime() < deadline) {
-            refused = admin.post(path, "{'spec':{'expirationSeconds':7200}}");
+        Answer rejected = admin.post(path, "{'spec':{'expirationSeconds':7200}}");
+        while (rejected.code() == 201 && System.nanoTime() < deadline) {
+            rejected = admin.post(path, "{'spec':{'expirationSeconds':7200}}");
         }
-        assertThat(refused.at("/message").asString())
+        assertThat(rejected.at("/message").asString())
                 .contains("serviceaccounts \"robot\" is forbidden")
                 .contains("an hour at most");
         assertThat(admin.post(path, "{'spec':{'expirationSeconds':3600}}")
@@ -160,9 +160,9 @@ class AdmissionPoliciesTest {
         bind("params", "Deny", """
                 ,'paramRef':{'name':'limits','namespace':'default','parameterNotFoundAction':'Deny'}""");
 
-        Answer refused = awaitMap("params", "'a':'1','b':'2'", answer -> answer.code() == 422);
-        assertThat(refused.at("/reason").asString()).isEqualTo("Invalid");
-        assertThat(refused.at("/details/causes/0/message").asString())
+        Answer rejected = awaitMap("params", "'a':'1','b':'2'", answer -> answer.code() == 422);
+        assertThat(rejected.at("/reason").asString()).isEqualTo("Invalid");
+        assertThat(rejected.at("/details/causes/0/message").asString())
                 .as("kubectl shows the causes of what is invalid, and not the message")
                 .isEqualTo("ValidatingAdmissionPolicy 'params' with binding 'params-binding' denied request:"
                         + " too many keys");
@@ -230,14 +230,14 @@ class AdmissionPoliciesTest {
 
     @Test
     void aPolicyThatDoesNotCompileIsNotStored() throws Exception {
-        Answer refused = admin.post(
+        Answer rejected = admin.post(
                 GROUP + "validatingadmissionpolicies",
                 "{'metadata':{'name':'wrong'},'spec':{%s,'validations':[{'expression':'params.a == 1'}]}}"
                         .formatted(MAPS));
 
-        assertThat(refused.code()).isEqualTo(422);
-        assertThat(refused.at("/details/causes/0/field").asString()).isEqualTo("spec.validations[0].expression");
-        assertThat(refused.text()).contains("undeclared reference to 'params'");
+        assertThat(rejected.code()).isEqualTo(422);
+        assertThat(rejected.at("/details/causes/0/field").asString()).isEqualTo("spec.validations[0].expression");
+        assertThat(rejected.text()).contains("undeclared reference to 'params'");
     }
 
     @Test

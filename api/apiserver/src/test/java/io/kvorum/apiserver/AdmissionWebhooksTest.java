@@ -38,15 +38,15 @@ class AdmissionWebhooksTest {
     private FakeWebhookServer program;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
         server.makeWeb();
     }
 
     @BeforeEach
-    void startProgram(@TempDir Path folder) {
-        program = new FakeWebhookServer(folder, List.of("127.0.0.1"), question -> question);
+    void startProgram(@TempDir Path directory) {
+        program = new FakeWebhookServer(directory, List.of("127.0.0.1"), question -> question);
     }
 
     @AfterEach
@@ -185,10 +185,10 @@ class AdmissionWebhooksTest {
             return response;
         }));
 
-        Answer refused = admin.post(MAPS, MAP.formatted("refused"));
+        Answer rejected = admin.post(MAPS, MAP.formatted("refused"));
 
-        assertThat(refused.code()).isEqualTo(403);
-        assertThat(refused.at("/message").asString())
+        assertThat(rejected.code()).isEqualTo(403);
+        assertThat(rejected.at("/message").asString())
                 .isEqualTo("admission webhook \"strict.example.com\" denied the request: no maps today");
         assertThat(admin.get(MAPS + "/refused").code()).isEqualTo(404);
     }
@@ -304,9 +304,9 @@ class AdmissionWebhooksTest {
                 "'rules':[{'operations':['*'],'apiGroups':[''],'apiVersions':['*'],'resources':['configmaps']}],"
                         + "'matchConditions':[{'name':'c','expression':'!request.dryRun && object.none == 1'}]");
 
-        Answer refused = await("it fails", () -> admin.post(MAPS, MAP.formatted("conditional")), 403);
+        Answer rejected = await("it fails", () -> admin.post(MAPS, MAP.formatted("conditional")), 403);
 
-        assertThat(refused.at("/message").asString())
+        assertThat(rejected.at("/message").asString())
                 .contains(
                         "webhook \"conditional.example.com\": expression '!request.dryRun && object.none == 1' resulted in error: no such key: none")
                 .contains("kubectl delete validatingwebhookconfiguration conditional");

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class AggregationTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static RunningServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
     }
 
     private static void echo(Exchange exchange, BlockingQueue<String> asked) throws IOException {
@@ -57,7 +57,7 @@ class AggregationTest {
     @Test
     void aRequestReachesTheServiceWithTheCallersName() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        try (var foreign = new FakeExtensionServer(server, folder, "named", exchange -> echo(exchange, asked))) {
+        try (var foreign = new FakeExtensionServer(server, directory, "named", exchange -> echo(exchange, asked))) {
             foreign.register("named.test", "v1");
             awaitCode("/apis/named.test/v1", 201);
             grant("carol", "named.test");
@@ -91,7 +91,7 @@ class AggregationTest {
     @Test
     void unauthorizedRequestIsRejectedBeforeProxying() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        try (var foreign = new FakeExtensionServer(server, folder, "guarded", exchange -> echo(exchange, asked))) {
+        try (var foreign = new FakeExtensionServer(server, directory, "guarded", exchange -> echo(exchange, asked))) {
             foreign.register("guarded.test", "v1");
             awaitCode("/apis/guarded.test/v1", 201);
             assertThat(server.client("mallory")
@@ -108,7 +108,7 @@ class AggregationTest {
     void serverWithWrongCertificateIsNotTrusted() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
         try (var foreign = new FakeExtensionServer(
-                server, folder, "impostor", "other.kube-system.svc", exchange -> echo(exchange, asked))) {
+                server, directory, "impostor", "other.kube-system.svc", exchange -> echo(exchange, asked))) {
             foreign.register("impostor.test", "v1");
             awaitCode("/apis/impostor.test/v1", 503);
             assertThat(message("/apis/impostor.test/v1/things"))
@@ -126,7 +126,7 @@ class AggregationTest {
     @Test
     void watchIsStreamedWithoutBuffering() throws Exception {
         var go = new LinkedBlockingQueue<String>();
-        try (var foreign = new FakeExtensionServer(server, folder, "watched", exchange -> {
+        try (var foreign = new FakeExtensionServer(server, directory, "watched", exchange -> {
             if (!exchange.path().endsWith("/things")) {
                 exchange.respond(200, "application/json", new byte[0]);
                 return;
@@ -159,7 +159,7 @@ class AggregationTest {
 
     @Test
     void anUpgradedConnectionIsPassedOnByteByByte() throws Exception {
-        try (var foreign = new FakeExtensionServer(server, folder, "console", exchange -> {
+        try (var foreign = new FakeExtensionServer(server, directory, "console", exchange -> {
             if (exchange.requestHeaders().first("Upgrade").isEmpty()) {
                 exchange.respond(200, "application/json", new byte[0]);
                 return;
@@ -203,7 +203,7 @@ class AggregationTest {
     @Test
     void unavailableApiFailsImmediately() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        var foreign = new FakeExtensionServer(server, folder, "leaving", exchange -> echo(exchange, asked));
+        var foreign = new FakeExtensionServer(server, directory, "leaving", exchange -> echo(exchange, asked));
         foreign.register("leaving.test", "v1");
         awaitCode("/apis/leaving.test/v1", 201);
 

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class ApiServerTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static RunningServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
         server.makeWeb();
     }
 
@@ -149,9 +149,9 @@ class ApiServerTest {
                         .code())
                 .isEqualTo(201);
         awaitCode(server.client("bob"), "/api/v1/namespaces/web/pods", 200);
-        Answer refused = server.client("bob").post(path, binding.formatted("bob-root", "cluster-admin"));
-        assertThat(refused.code()).isEqualTo(403);
-        assertThat(refused.at("/message").asString())
+        Answer rejected = server.client("bob").post(path, binding.formatted("bob-root", "cluster-admin"));
+        assertThat(rejected.code()).isEqualTo(403);
+        assertThat(rejected.at("/message").asString())
                 .contains("is attempting to grant RBAC permissions not currently held");
         assertThat(server.client("bob")
                         .post(path, binding.formatted("bob-view", "view"))
@@ -223,8 +223,8 @@ class ApiServerTest {
                 server.admin().get("/api/v1/pods", "Impersonate-User", "carol", "Impersonate-Group", "nobodies");
         assertThat(answer.code()).isEqualTo(403);
         assertThat(answer.text()).contains("carol");
-        Answer refused = server.client("dave").get("/api/v1/pods", "Impersonate-User", "carol");
-        assertThat(refused.at("/message").asString())
+        Answer rejected = server.client("dave").get("/api/v1/pods", "Impersonate-User", "carol");
+        assertThat(rejected.at("/message").asString())
                 .isEqualTo("users \"carol\" is forbidden: User \"dave\" cannot impersonate resource \"users\" "
                         + "in API group \"\" at the cluster scope");
     }

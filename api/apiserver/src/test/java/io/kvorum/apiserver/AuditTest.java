@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(120)
 class AuditTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Path log;
 
@@ -32,7 +32,7 @@ class AuditTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Path policy = Files.writeString(folder.resolve("policy.yaml"), """
+        Path policy = Files.writeString(directory.resolve("policy.yaml"), """
                 apiVersion: audit.k8s.io/v1
                 kind: Policy
                 omitStages: [RequestReceived]
@@ -50,9 +50,9 @@ class AuditTest {
                 - level: Metadata
                   omitStages: []
                 """);
-        log = folder.resolve("logs/audit.log");
+        log = directory.resolve("logs/audit.log");
         server = new RunningServer(
-                folder,
+                directory,
                 Map.of(
                         "audit-policy-file",
                         policy.toString(),
@@ -145,12 +145,12 @@ class AuditTest {
     @Test
     void rejectionsAndUnauthenticatedRequestsAreRecorded() throws Exception {
         server.client("mallory").get("/api/v1/nodes");
-        JsonNode refused = events("mallory", 1).getFirst();
-        assertThat(Tree.text(refused, "annotations", "authorization.k8s.io/decision"))
+        JsonNode rejected = events("mallory", 1).getFirst();
+        assertThat(Tree.text(rejected, "annotations", "authorization.k8s.io/decision"))
                 .isEqualTo("forbid");
-        assertThat(Tree.text(refused, "responseStatus", "reason")).isEqualTo("Forbidden");
-        assertThat(Tree.text(refused, "responseStatus", "message")).contains("User \"mallory\" cannot list");
-        assertThat(Tree.number(refused, "responseStatus", "code")).isEqualTo(403);
+        assertThat(Tree.text(rejected, "responseStatus", "reason")).isEqualTo("Forbidden");
+        assertThat(Tree.text(rejected, "responseStatus", "message")).contains("User \"mallory\" cannot list");
+        assertThat(Tree.number(rejected, "responseStatus", "code")).isEqualTo(403);
 
         server.withToken("wrong").get("/api/v1/nodes");
         JsonNode unknown = events("", 1).getFirst();

@@ -48,8 +48,8 @@ class ConversionWebhookTest {
     private FakeWebhookServer program;
 
     @BeforeAll
-    void start(@TempDir Path folder, @TempDir Path webhook) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory, @TempDir Path webhook) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
         program = new FakeWebhookServer(webhook, List.of("127.0.0.1"), question -> question);
         Answer made = admin.post(DEFINITIONS, definition("doors", "Door"));
@@ -194,9 +194,9 @@ class ConversionWebhookTest {
 
         create(NEW, "renamed", "'host':'h','port':'1'");
         answer(object -> ((ObjectNode) object.get("metadata")).put("name", "other"));
-        Answer refused = admin.get(OLD + "/renamed");
-        assertThat(refused.code()).isEqualTo(500);
-        assertThat(refused.at("/message").asString())
+        Answer rejected = admin.get(OLD + "/renamed");
+        assertThat(rejected.code()).isEqualTo(500);
+        assertThat(rejected.at("/message").asString())
                 .contains("conversion webhook for example.com/v1beta1, Kind=Door returned an invalid object: "
                         + "metadata.name must be \"renamed\", not \"other\"");
     }

@@ -76,8 +76,9 @@ class CustomResourceBenchmark {
 
     @Test
     @Timeout(280)
-    void definitionsAtTheStart(@TempDir Path folder) throws Exception {
-        try (Store store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
+    void definitionsAtTheStart(@TempDir Path directory) throws Exception {
+        try (Store store =
+                EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system())) {
             start(store, false);
             try (Registry registry = registry(store)) {
                 for (int i = 0; i < DEFINITIONS; i++) {
@@ -142,8 +143,8 @@ class CustomResourceBenchmark {
 
     @Test
     @Timeout(280)
-    void comparedWithConfigMaps(@TempDir Path folder) throws Exception {
-        try (var server = new RunningServer(folder)) {
+    void comparedWithConfigMaps(@TempDir Path directory) throws Exception {
+        try (var server = new RunningServer(directory)) {
             server.makeWeb();
             LocalCall call = server.local();
             send(call, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition(1, 1));

@@ -46,8 +46,8 @@ class CustomResourcesTest {
     private RunningServer.Client admin;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
     }
 
@@ -146,11 +146,11 @@ class CustomResourcesTest {
         assertThat(made.at("/spec").toString())
                 .isEqualTo("{\"name\":\"abc\",\"tags\":[],\"extra\":{\"any\":{\"thing\":1}},\"size\":\"small\"}");
 
-        Answer refused = admin.post(widgets, object("Widget", "b", "'name':'A','size':'huge','workers':11"));
-        assertThat(refused.code()).isEqualTo(422);
-        assertThat(refused.at("/details/causes").findValuesAsString("field"))
+        Answer rejected = admin.post(widgets, object("Widget", "b", "'name':'A','size':'huge','workers':11"));
+        assertThat(rejected.code()).isEqualTo(422);
+        assertThat(rejected.at("/details/causes").findValuesAsString("field"))
                 .containsExactlyInAnyOrder("spec.name", "spec.size", "spec.workers");
-        assertThat(refused.text())
+        assertThat(rejected.text())
                 .contains("spec.workers in body should be less than or equal to 10")
                 .contains("spec.name in body should match '^[a-z]+$'");
         assertThat(admin.post(widgets, object("Widget", "c", "")).text()).contains("spec.name: Required value");
@@ -166,11 +166,11 @@ class CustomResourcesTest {
                 .replace("VERSION", VERSION.replace("'spec':{'type':'object',", rules))
                 .replace("PLURAL", "cranes")
                 .replace("KIND", "Crane");
-        Answer refused = admin.post(DEFINITIONS, definition.replace("self.tags.size()", "self.tugs.size()"));
-        assertThat(refused.code()).as(refused.text()).isEqualTo(422);
-        assertThat(refused.at("/details/causes/0/field").asString())
+        Answer rejected = admin.post(DEFINITIONS, definition.replace("self.tags.size()", "self.tugs.size()"));
+        assertThat(rejected.code()).as(rejected.text()).isEqualTo(422);
+        assertThat(rejected.at("/details/causes/0/field").asString())
                 .isEqualTo("spec.versions[0].schema.openAPIV3Schema.properties[spec].x-kubernetes-validations[1].rule");
-        assertThat(refused.text()).contains("undefined field 'tugs'");
+        assertThat(rejected.text()).contains("undefined field 'tugs'");
 
         Answer made = admin.post(DEFINITIONS, definition);
         assertThat(made.code()).as(made.text()).isEqualTo(201);
@@ -199,12 +199,12 @@ class CustomResourcesTest {
         String pumps = define("pumps", "Pump");
         admin.post(pumps, object("Pump", "a", "'name':'abc'"));
 
-        for (Answer refused : List.of(
+        for (Answer rejected : List.of(
                 admin.post(pumps, object("Pump", "b", "'name':'abc','workers':'two'")),
                 admin.patch(pumps + "/a", "merge", "{'spec':{'workers':'two'}}"))) {
-            assertThat(refused.code()).as(refused.text()).isEqualTo(422);
-            assertThat(refused.at("/details/causes/0/field").asString()).isEqualTo("spec.workers");
-            assertThat(refused.at("/details/causes/0/message").asString())
+            assertThat(rejected.code()).as(rejected.text()).isEqualTo(422);
+            assertThat(rejected.at("/details/causes/0/field").asString()).isEqualTo("spec.workers");
+            assertThat(rejected.at("/details/causes/0/message").asString())
                     .endsWith("spec.workers in body must be of type integer: \"string\"");
         }
         Answer status = admin.patch(pumps + "/a/status", "merge", "{'status':'ready'}");
@@ -270,8 +270,8 @@ class CustomResourcesTest {
     }
 
     @Test
-    void kubectlExplainsADefinitionThatIsNewerThanWhatItRemembers(@TempDir Path folder) throws Exception {
-        var kubectl = new Kubectl(folder, server.kubeconfig(folder));
+    void kubectlExplainsADefinitionThatIsNewerThanWhatItRemembers(@TempDir Path directory) throws Exception {
+        var kubectl = new Kubectl(directory, server.kubeconfig(directory));
         assertThat(kubectl.run("get", "nodes")).contains("No resources found");
 
         Answer made = admin.post(DEFINITIONS, """
@@ -312,11 +312,11 @@ class CustomResourcesTest {
                 .replace("KIND", "Nut");
         admin.post(DEFINITIONS, rival);
 
-        Answer refused = await(
+        Answer rejected = await(
                 DEFINITIONS + "/nutties.example.com",
                 answer -> !answer.at("/status/conditions").isEmpty());
 
-        assertThat(refused.at("/status/conditions/0/message").asString()).isEqualTo("\"NutList\" is already in use");
+        assertThat(rejected.at("/status/conditions/0/message").asString()).isEqualTo("\"NutList\" is already in use");
         assertThat(admin.get("/apis/example.com/v1/nutties").code()).isEqualTo(404);
     }
 }

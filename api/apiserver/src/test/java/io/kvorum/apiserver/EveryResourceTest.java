@@ -92,8 +92,8 @@ class EveryResourceTest {
     }
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
         admin.post("/api/v1/namespaces", "{'metadata':{'name':'every'}}");
         admin.post("/api/v1/namespaces/every/serviceaccounts", "{'metadata':{'name':'default'}}");

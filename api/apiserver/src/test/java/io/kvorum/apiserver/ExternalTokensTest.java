@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(120)
 class ExternalTokensTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static FakeOidcProvider issuer;
     private static FakeWebhookServer webhook;
@@ -34,10 +34,10 @@ class ExternalTokensTest {
 
     @BeforeAll
     static void start() throws Exception {
-        issuer = new FakeOidcProvider(folder);
-        webhook = new FakeWebhookServer(folder, List.of("127.0.0.1"), ExternalTokensTest::review);
-        Path kubeconfig =
-                Files.writeString(folder.resolve("webhook.yaml"), """
+        issuer = new FakeOidcProvider(directory);
+        webhook = new FakeWebhookServer(directory, List.of("127.0.0.1"), ExternalTokensTest::review);
+        Path kubeconfig = Files.writeString(
+                directory.resolve("webhook.yaml"), """
                 apiVersion: v1
                 kind: Config
                 clusters:
@@ -48,7 +48,7 @@ class ExternalTokensTest {
                 current-context: webhook
                 """.formatted(webhook.port(), webhook.authorities()));
         server = new RunningServer(
-                folder,
+                directory,
                 Map.of(
                         "oidc-issuer-url",
                         issuer.url(),
@@ -92,7 +92,8 @@ class ExternalTokensTest {
                         "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
                         "{'metadata':{'name':'devs'},'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'ClusterRole',"
                                 + "'name':'view'},'subjects':[{'apiGroup':'rbac.authorization.k8s.io','kind':'Group','name':'oidc:dev'}]}");
-        Kubectl jane = new Kubectl(folder, server.kubeconfig(folder, issuer.token("'sub':'jane','groups':['dev']")));
+        Kubectl jane =
+                new Kubectl(directory, server.kubeconfig(directory, issuer.token("'sub':'jane','groups':['dev']")));
         assertThat(jane.run("auth", "whoami", "-o", "jsonpath={.status.userInfo.username} {.status.userInfo.groups}"))
                 .isEqualTo(issuer.url() + "#jane [\"oidc:dev\",\"system:authenticated\"]");
         assertThat(jane.run("get", "configmaps", "-n", "kube-system", "-o", "name"))
@@ -101,8 +102,8 @@ class ExternalTokensTest {
                 .contains("Error from server (Forbidden)")
                 .contains("User \"" + issuer.url() + "#jane\" cannot create resource \"namespaces\"");
         Kubectl late = new Kubectl(
-                folder,
-                server.kubeconfig(folder, issuer.token("kube", Instant.now().minusSeconds(1), "'sub':'jane'")));
+                directory,
+                server.kubeconfig(directory, issuer.token("kube", Instant.now().minusSeconds(1), "'sub':'jane'")));
         assertThat(late.run("get", "nodes")).contains("You must be logged in to the server (Unauthorized)");
     }
 

@@ -33,16 +33,16 @@ final class FakeExtensionServer implements AutoCloseable {
     private final CertificateAuthority authority;
     private final HttpsServer door;
 
-    FakeExtensionServer(RunningServer cluster, Path folder, String service, Endpoint endpoint) throws Exception {
-        this(cluster, folder, service, service + ".kube-system.svc", endpoint);
+    FakeExtensionServer(RunningServer cluster, Path directory, String service, Endpoint endpoint) throws Exception {
+        this(cluster, directory, service, service + ".kube-system.svc", endpoint);
     }
 
     /** @param certified the name that its certificate is for */
-    FakeExtensionServer(RunningServer cluster, Path folder, String service, String certified, Endpoint endpoint)
+    FakeExtensionServer(RunningServer cluster, Path directory, String service, String certified, Endpoint endpoint)
             throws Exception {
         this.cluster = cluster;
         this.service = service;
-        this.authority = CertificateAuthority.openOrCreate(folder, service, service, InstantSource.system());
+        this.authority = CertificateAuthority.openOrCreate(directory, service, service, InstantSource.system());
         Answer known =
                 cluster.admin().get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
         String frontProxy = known.at("/data/requestheader-client-ca-file").asString();

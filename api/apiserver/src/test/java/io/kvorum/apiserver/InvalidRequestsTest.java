@@ -24,8 +24,8 @@ class InvalidRequestsTest {
     private RunningServer.Client admin;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
         admin.post(MAPS, "{'metadata':{'name':'there'},'data':{'a':'b'}}");
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs the real kubectl. */
-record Kubectl(Path folder, Path kubeconfig) {
+record Kubectl(Path directory, Path kubeconfig) {
     private static Optional<Path> program() {
         return Stream.concat(
                         Stream.of(Path.of("../../dist/target/kvorum/programs/bin/kubectl")),
@@ -32,9 +32,9 @@ record Kubectl(Path folder, Path kubeconfig) {
                 "--kubeconfig",
                 kubeconfig.toString(),
                 "--cache-dir",
-                folder.resolve("cache").toString()));
+                directory.resolve("cache").toString()));
         command.addAll(List.of(arguments));
-        Path output = Files.createTempFile(folder, "kubectl", "");
+        Path output = Files.createTempFile(directory, "kubectl", "");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

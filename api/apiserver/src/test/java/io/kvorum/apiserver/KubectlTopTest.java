@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class KubectlTopTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static RunningServer server;
     private static FakeExtensionServer metrics;
@@ -23,11 +23,11 @@ class KubectlTopTest {
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
         server.makeWeb();
-        metrics = new FakeExtensionServer(server, folder, "metrics-server", new MetricsApi());
+        metrics = new FakeExtensionServer(server, directory, "metrics-server", new MetricsApi());
         metrics.register("metrics.k8s.io", "v1beta1");
-        kubectl = new Kubectl(folder, server.kubeconfig(folder));
+        kubectl = new Kubectl(directory, server.kubeconfig(directory));
         server.admin().post("/api/v1/nodes", "{'apiVersion':'v1','kind':'Node','metadata':{'name':'box'}}");
         server.admin()
                 .put(

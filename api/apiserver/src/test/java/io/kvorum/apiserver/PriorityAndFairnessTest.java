@@ -31,14 +31,14 @@ class PriorityAndFairnessTest {
     private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static RunningServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder, Map.of(), new ApiServerConfig.Limits(6, 4, Duration.ofMinutes(5)));
+        server = new RunningServer(directory, Map.of(), new ApiServerConfig.Limits(6, 4, Duration.ofMinutes(5)));
         server.makeWeb();
         until(() -> server.admin().get(SCHEMAS).at("/items").size() == 11);
     }
@@ -76,9 +76,9 @@ class PriorityAndFairnessTest {
         until(() -> server.admin().get(SCHEMAS + "/probes").code() == 200 && shares(LEVELS + "/system") == 30);
         assertThat(shares(level)).isEqualTo(77);
 
-        Answer refused = server.admin().patch(SCHEMAS + "/catch-all", "merge", "{'spec':{'matchingPrecedence':9}}");
-        assertThat(refused.code()).isEqualTo(422);
-        assertThat(refused.at("/message").asString()).contains("spec of 'catch-all' must equal the fixed value");
+        Answer rejected = server.admin().patch(SCHEMAS + "/catch-all", "merge", "{'spec':{'matchingPrecedence':9}}");
+        assertThat(rejected.code()).isEqualTo(422);
+        assertThat(rejected.at("/message").asString()).contains("spec of 'catch-all' must equal the fixed value");
     }
 
     @Test
@@ -142,7 +142,7 @@ class PriorityAndFairnessTest {
     @Test
     void nodesRenewTheirLeasesWhileListsWait() throws Exception {
         var end = new CountDownLatch(1);
-        try (var slow = new FakeExtensionServer(server, folder, "slow", exchange -> answerAfter(end, exchange));
+        try (var slow = new FakeExtensionServer(server, directory, "slow", exchange -> answerAfter(end, exchange));
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             slow.register("slow.test", "v1");
             until(() -> server.admin().get("/apis/slow.test/v1").code() == 200);

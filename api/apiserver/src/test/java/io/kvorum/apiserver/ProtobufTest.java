@@ -27,14 +27,14 @@ class ProtobufTest {
     private static final byte[] NOTHING = {};
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static RunningServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
     }
 
     @Test

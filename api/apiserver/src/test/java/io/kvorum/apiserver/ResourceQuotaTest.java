@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ResourceQuotaTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static RunningServer server;
@@ -28,7 +28,7 @@ class ResourceQuotaTest {
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
         admin = server.admin();
     }
 
@@ -60,9 +60,9 @@ class ResourceQuotaTest {
                         .formatted(name, more, resources));
     }
 
-    private static String message(Answer refused) {
-        assertThat(refused.code()).as(refused.text()).isEqualTo(403);
-        return refused.at("/message").asString();
+    private static String message(Answer rejected) {
+        assertThat(rejected.code()).as(rejected.text()).isEqualTo(403);
+        return rejected.at("/message").asString();
     }
 
     private static void awaitUsed(String namespace, String quota, String resource, String amount) throws Exception {

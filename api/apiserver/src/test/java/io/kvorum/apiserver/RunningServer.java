@@ -83,22 +83,22 @@ final class RunningServer implements AutoCloseable {
     /** The tunnel port of each node. */
     private final Map<String, Integer> tunnels = new ConcurrentHashMap<>();
 
-    RunningServer(Path folder) throws Exception {
-        this(folder, Map.of());
+    RunningServer(Path directory) throws Exception {
+        this(directory, Map.of());
     }
 
     /** @param arguments by upstream's names, as {@code --kube-apiserver-arg} gives them */
-    RunningServer(Path folder, Map<String, String> arguments) throws Exception {
-        this(folder, arguments, ApiServerConfig.Limits.STANDARD);
+    RunningServer(Path directory, Map<String, String> arguments) throws Exception {
+        this(directory, arguments, ApiServerConfig.Limits.STANDARD);
     }
 
-    RunningServer(Path folder, Map<String, String> arguments, ApiServerConfig.Limits limits) throws Exception {
+    RunningServer(Path directory, Map<String, String> arguments, ApiServerConfig.Limits limits) throws Exception {
         InstantSource clock = InstantSource.system();
-        clientCa = CertificateAuthority.openOrCreate(folder, "client-ca", "client-ca", clock);
-        serverCa = CertificateAuthority.openOrCreate(folder, "server-ca", "server-ca", clock);
+        clientCa = CertificateAuthority.openOrCreate(directory, "client-ca", "client-ca", clock);
+        serverCa = CertificateAuthority.openOrCreate(directory, "server-ca", "server-ca", clock);
         CertificateAuthority frontProxyCa =
-                CertificateAuthority.openOrCreate(folder, "request-header-ca", "request-header-ca", clock);
-        store = EmbeddedStore.open(EngineConfig.in(folder.resolve("db")), new SingleMemberLog(), clock);
+                CertificateAuthority.openOrCreate(directory, "request-header-ca", "request-header-ca", clock);
+        store = EmbeddedStore.open(EngineConfig.in(directory.resolve("db")), new SingleMemberLog(), clock);
         registry =
                 new Registry(store, new ServedKinds(KINDS), clock, new SecureRandom(), RegistryConfiguration.STANDARD);
         registry.start();
@@ -224,7 +224,7 @@ final class RunningServer implements AutoCloseable {
     }
 
     /** Writes the administrator's kubeconfig. */
-    Path kubeconfig(Path folder) throws IOException {
+    Path kubeconfig(Path directory) throws IOException {
         Identity admin = clientCa.issue(LeafProfile.client("system:admin", "system:masters"));
         String config = """
                 apiVersion: v1
@@ -238,11 +238,11 @@ final class RunningServer implements AutoCloseable {
                         base64(Pem.encode(serverCa.chain())),
                         base64(Pem.encode(admin.chain())),
                         base64(Pem.encode(admin.key())));
-        return Files.writeString(folder.resolve("kubeconfig"), config);
+        return Files.writeString(directory.resolve("kubeconfig"), config);
     }
 
     /** Writes a kubeconfig that has only a token. */
-    Path kubeconfig(Path folder, String token) throws IOException {
+    Path kubeconfig(Path directory, String token) throws IOException {
         String config = """
                 apiVersion: v1
                 kind: Config
@@ -251,7 +251,7 @@ final class RunningServer implements AutoCloseable {
                 contexts: [{name: x, context: {cluster: c, user: u}}]
                 current-context: x
                 """.formatted(port(), base64(Pem.encode(serverCa.chain())), token);
-        return Files.writeString(Files.createTempFile(folder, "kubeconfig", ""), config);
+        return Files.writeString(Files.createTempFile(directory, "kubeconfig", ""), config);
     }
 
     private static String base64(String text) {

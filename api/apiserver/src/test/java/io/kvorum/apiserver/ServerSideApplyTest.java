@@ -40,8 +40,8 @@ class ServerSideApplyTest {
     private RunningServer.Client admin;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        server = new RunningServer(folder);
+    void start(@TempDir Path directory) throws Exception {
+        server = new RunningServer(directory);
         admin = server.admin();
     }
 
@@ -68,16 +68,16 @@ class ServerSideApplyTest {
         apply(DEPLOYMENTS + "/scaled?fieldManager=anne", DEPLOYMENT.formatted("scaled"));
         admin.patch(DEPLOYMENTS + "/scaled/scale?fieldManager=bob", "merge", "{'spec':{'replicas':5}}");
 
-        Answer refused = apply(DEPLOYMENTS + "/scaled?fieldManager=anne", DEPLOYMENT.formatted("scaled"));
+        Answer rejected = apply(DEPLOYMENTS + "/scaled?fieldManager=anne", DEPLOYMENT.formatted("scaled"));
         Answer left = apply(
                 DEPLOYMENTS + "/scaled?fieldManager=anne",
                 DEPLOYMENT.formatted("scaled").replace("  replicas: 2\n", ""));
 
-        assertThat(refused.code()).isEqualTo(409);
-        assertThat(refused.at("/message").asString())
+        assertThat(rejected.code()).isEqualTo(409);
+        assertThat(rejected.at("/message").asString())
                 .isEqualTo(
                         "Apply failed with 1 conflict: conflict with \"bob\" with subresource \"scale\" using apps/v1: .spec.replicas");
-        assertThat(refused.at("/details/causes/0/reason").asString()).isEqualTo("FieldManagerConflict");
+        assertThat(rejected.at("/details/causes/0/reason").asString()).isEqualTo("FieldManagerConflict");
         assertThat(left.code()).as(left.text()).isEqualTo(200);
         assertThat(left.at("/spec/replicas").asInt()).isEqualTo(5);
         Answer forced = apply(DEPLOYMENTS + "/scaled?fieldManager=anne&force=true", DEPLOYMENT.formatted("scaled"));
@@ -126,8 +126,8 @@ class ServerSideApplyTest {
         assertThat(scaled.code()).as(scaled.text()).isEqualTo(200);
         assertThat(scaled.at("/kind").asString()).isEqualTo("Scale");
         assertThat(scaled.at("/spec/replicas").asInt()).isEqualTo(4);
-        Answer refused = apply(DEPLOYMENTS + "/applied?fieldManager=anne", DEPLOYMENT.formatted("applied"));
-        assertThat(refused.at("/message").asString())
+        Answer rejected = apply(DEPLOYMENTS + "/applied?fieldManager=anne", DEPLOYMENT.formatted("applied"));
+        assertThat(rejected.at("/message").asString())
                 .contains("conflict with \"bob\" with subresource \"scale\": .spec.replicas");
         assertThat(apply(DEPLOYMENTS + "/none/scale?fieldManager=bob", scale.replace("applied", "none"))
                         .code())
@@ -225,8 +225,8 @@ class ServerSideApplyTest {
         }
 
         assertThat(changed.code()).as(changed.text()).isEqualTo(200);
-        Answer refused = carl.patch(MAPS + "/new?fieldManager=carl", "apply", configuration("new"));
-        assertThat(refused.code()).as(refused.text()).isEqualTo(403);
+        Answer rejected = carl.patch(MAPS + "/new?fieldManager=carl", "apply", configuration("new"));
+        assertThat(rejected.code()).as(rejected.text()).isEqualTo(403);
     }
 
     private static String configuration(String name) {

@@ -35,7 +35,7 @@ class SocketSessionTest {
     private static final byte END = (byte) 255;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
 
@@ -44,7 +44,7 @@ class SocketSessionTest {
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
         int kubelet = server.serve(exchange -> {
             String protocol =
                     exchange.requestHeaders().first("X-Stream-Protocol-Version").orElse("none");

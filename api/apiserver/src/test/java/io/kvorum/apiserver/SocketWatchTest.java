@@ -25,14 +25,14 @@ class SocketWatchTest {
     private static final String MAPS = "/api/v1/namespaces/sockets/configmaps";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static RunningServer server;
 
     @BeforeAll
     static void start() throws Exception {
-        server = new RunningServer(folder);
+        server = new RunningServer(directory);
         server.admin()
                 .post("/api/v1/namespaces", "{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'sockets'}}");
     }

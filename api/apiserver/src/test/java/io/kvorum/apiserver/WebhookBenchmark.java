@@ -27,8 +27,8 @@ class WebhookBenchmark {
 
     @Test
     @Timeout(280)
-    void print(@TempDir Path folder, @TempDir Path webhook) throws Exception {
-        try (var server = new RunningServer(folder);
+    void print(@TempDir Path directory, @TempDir Path webhook) throws Exception {
+        try (var server = new RunningServer(directory);
                 var program = new FakeWebhookServer(webhook, List.of("127.0.0.1"), WebhookBenchmark::allow)) {
             server.makeWeb();
             Answer made = server.admin()

@@ -36,14 +36,14 @@ import java.util.stream.Stream;
  * clusters without expressions do not pay for it. Thread-safe.
  */
 public final class Expressions {
-    private static final int MOST_ITERATIONS = 1_000_000;
+    private static final int MAX_ITERATIONS = 1_000_000;
     /** As for the patterns of schemas. */
     private static final int LARGEST_PATTERN = 100_000;
 
     private static final CelOptions OPTIONS = CelOptions.current()
             .enableHeterogeneousNumericComparisons(true)
             .enableOptionalSyntax(true)
-            .comprehensionMaxIterations(MOST_ITERATIONS)
+            .comprehensionMaxIterations(MAX_ITERATIONS)
             .maxRegexProgramSize(LARGEST_PATTERN)
             .build();
 

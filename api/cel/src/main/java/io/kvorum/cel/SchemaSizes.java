@@ -68,12 +68,12 @@ public final class SchemaSizes {
     }
 
     /** Returns the maximum number of such values in one request. */
-    public static double mostInRequest(JsonNode schema) {
+    public static double maxInRequest(JsonNode schema) {
         return LARGEST_REQUEST / (least(schema) + 1);
     }
 
     /** Returns the maximum number of elements; infinite if the schema sets no bound. */
-    public static double mostParts(JsonNode schema) {
+    public static double maxParts(JsonNode schema) {
         return switch (Tree.text(schema, "type")) {
             case "array" -> Tree.has(schema, "maxItems") ? Tree.number(schema, "maxItems") : Double.POSITIVE_INFINITY;
             case "object" ->

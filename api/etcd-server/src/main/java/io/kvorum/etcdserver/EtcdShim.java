@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdShim implements AutoCloseable {
     /** All etcd clients send first, immediately after connecting. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final EtcdServerConfig config;
     private final Source source;
@@ -73,11 +73,11 @@ public final class EtcdShim implements AutoCloseable {
         try {
             for (InetSocketAddress address : config.listen()) {
                 ports.add(LazyStartProxy.open(
-                        address, PATIENCE, () -> api().addresses().getFirst()));
+                        address, TIMEOUT, () -> api().addresses().getFirst()));
             }
             for (InetSocketAddress address : config.healthListen()) {
                 ports.add(LazyStartProxy.open(
-                        address, PATIENCE, () -> api().healthAddresses().getFirst()));
+                        address, TIMEOUT, () -> api().healthAddresses().getFirst()));
             }
         } catch (RuntimeException e) {
             close();

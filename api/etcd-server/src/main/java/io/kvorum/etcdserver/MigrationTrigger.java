@@ -39,13 +39,13 @@ final class MigrationTrigger extends HandlerRegistry {
                 .setFullMethodName(name)
                 .build();
         return ServerMethodDefinition.create(method, (call, headers) -> {
-            call.close(changeOver.get().map(MigrationTrigger::refusal).orElse(LATER), new Metadata());
+            call.close(changeOver.get().map(MigrationTrigger::rejection).orElse(LATER), new Metadata());
             return new ServerCall.Listener<>() {};
         });
     }
 
     /** Uses a code that clients do not retry. */
-    private static Status refusal(String obstacle) {
+    private static Status rejection(String obstacle) {
         return Status.FAILED_PRECONDITION.withDescription(
                 "etcdserver: this request needs embedded etcd, and the server cannot migrate to it: " + obstacle);
     }

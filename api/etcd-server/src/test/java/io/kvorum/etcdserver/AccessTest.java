@@ -65,7 +65,7 @@ class AccessTest {
     private static final long LEASE = 5;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EtcdUnderTest.Ours ours;
     private ManagedChannel channel;
@@ -76,7 +76,7 @@ class AccessTest {
     @BeforeEach
     void open() {
         ours = new EtcdUnderTest.Ours(
-                EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), null, Duration.ofMinutes(10));
+                EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), null, Duration.ofMinutes(10));
         channel = NettyChannelBuilder.forAddress(ours.server().addresses().getFirst())
                 .usePlaintext()
                 .build();
@@ -266,7 +266,7 @@ class AccessTest {
         try {
             return answer.orTimeout(20, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof StatusRuntimeException refused ? refused : e;
+            throw e.getCause() instanceof StatusRuntimeException rejected ? rejected : e;
         }
     }
 

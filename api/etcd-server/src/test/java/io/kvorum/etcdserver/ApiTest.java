@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ApiTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EtcdUnderTest.Ours ours;
     private ManagedChannel channel;
@@ -69,7 +69,7 @@ class ApiTest {
 
     @BeforeEach
     void open() {
-        ours = new EtcdUnderTest.Ours(EngineConfig.in(folder.resolve("state")), null, Duration.ofMillis(300));
+        ours = new EtcdUnderTest.Ours(EngineConfig.in(directory.resolve("state")), null, Duration.ofMillis(300));
         channel = NettyChannelBuilder.forAddress(ours.server().addresses().getFirst())
                 .usePlaintext()
                 .maxInboundMessageSize(64 << 20)
@@ -271,15 +271,15 @@ class ApiTest {
                     .setKey(text("b"))
                     .setRangeEnd(text(end))
                     .setWatchId(7));
-            assertRefused("mvcc: watcher range is empty");
+            assertRejected("mvcc: watcher range is empty");
         }
         watch(WatchCreateRequest.newBuilder().setKey(text("b")).setStartRevision(-1));
-        assertRefused("etcdserver: mvcc: required revision has been compacted");
+        assertRejected("etcdserver: mvcc: required revision has been compacted");
         watch(WatchCreateRequest.newBuilder().setKey(text("b")).setRangeEnd(ByteString.copyFrom(new byte[1])));
         assertThat(next().getCanceled()).isFalse();
     }
 
-    private void assertRefused(String reason) throws InterruptedException {
+    private void assertRejected(String reason) throws InterruptedException {
         WatchResponse response = next();
         assertThat(response.getCreated()).isTrue();
         assertThat(response.getCanceled()).isTrue();
@@ -359,7 +359,7 @@ class ApiTest {
     @Test
     void fullStoreRejectsWritesUntilSpaceIsFreed() throws Exception {
         assumeTrue(Commands.areThere(), "etcdctl is not installed");
-        EngineConfig small = EngineConfig.in(folder.resolve("small")).withQuotaBytes(3_000_000);
+        EngineConfig small = EngineConfig.in(directory.resolve("small")).withQuotaBytes(3_000_000);
         try (EtcdUnderTest.Ours full = new EtcdUnderTest.Ours(small, null, Duration.ofMinutes(10))) {
             String value = "x".repeat(100_000);
             String said = "OK\nexit 0\n";

@@ -17,16 +17,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests one cluster's embedded etcd as the external etcd of another. */
 class AsExternalEtcdTest {
     /** The maximum number of operations in a transaction. */
-    private static final int MOST_OPERATIONS = 128;
+    private static final int MAX_OPERATIONS = 128;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private EtcdUnderTest.Ours etcd;
 
     @BeforeEach
     void start() {
-        etcd = new EtcdUnderTest.Ours(EngineConfig.in(folder), null, Duration.ofMinutes(10));
+        etcd = new EtcdUnderTest.Ours(EngineConfig.in(directory), null, Duration.ofMinutes(10));
     }
 
     @AfterEach
@@ -56,8 +56,8 @@ class AsExternalEtcdTest {
         }
 
         @Override
-        protected int mostOperations() {
-            return MOST_OPERATIONS;
+        protected int maxOperations() {
+            return MAX_OPERATIONS;
         }
     }
 }

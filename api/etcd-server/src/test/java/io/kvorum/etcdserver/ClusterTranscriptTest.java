@@ -40,7 +40,7 @@ class ClusterTranscriptTest {
     private static final Pattern ADDED = Pattern.compile("Member\\s+([0-9a-f]+) added");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aSessionReadsTheSameAtAFollowerAndForTheWholeCluster() throws Exception {
@@ -66,7 +66,7 @@ class ClusterTranscriptTest {
                 String name = "m" + i;
                 int port = ports.get(i);
                 started.add(starts.submit(() -> EtcdUnderTest.Debian.oneOf(
-                        folder.resolve("debian-" + name), name, port, cluster, ELECTION_TIMEOUT)));
+                        directory.resolve("debian-" + name), name, port, cluster, ELECTION_TIMEOUT)));
             }
             List<EtcdUnderTest> sides = new ArrayList<>();
             for (Future<EtcdUnderTest> one : started) {
@@ -86,7 +86,7 @@ class ClusterTranscriptTest {
         List<EtcdUnderTest> sides = new ArrayList<>();
         for (Member member : initial) {
             String name = "m" + sides.size();
-            Path own = folder.resolve("ours-" + name);
+            Path own = directory.resolve("ours-" + name);
             JRaftLogConfig config = new JRaftLogConfig(
                     own.resolve("raft"),
                     member.id(),

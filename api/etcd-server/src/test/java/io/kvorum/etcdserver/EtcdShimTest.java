@@ -31,7 +31,7 @@ class EtcdShimTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicBoolean isAlarmOn = new AtomicBoolean();
@@ -43,7 +43,7 @@ class EtcdShimTest {
     void start() {
         assumeTrue(Commands.areThere(), "etcd of Debian is not installed (apt-get install etcd-server etcd-client)");
         store = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), InstantSource.system());
+                EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), InstantSource.system());
         var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         shim = new EtcdShim(
                 EtcdServerConfig.of(
@@ -57,7 +57,7 @@ class EtcdShimTest {
                         store,
                         new MemberId(0xab),
                         () -> 4096,
-                        () -> new DatabaseContent(store, 4096, folder),
+                        () -> new DatabaseContent(store, 4096, directory),
                         new EtcdShim.Quota(8192, isAlarmOn::get, () -> isAlarmOn.set(false))),
                 () -> {
                     changes.incrementAndGet();
@@ -132,7 +132,7 @@ class EtcdShimTest {
         etcdctl("put", "a", "1");
         etcdctl("put", "b", "2");
         etcdctl("put", "a", "3");
-        Path file = folder.resolve("saved.db");
+        Path file = directory.resolve("saved.db");
 
         assertThat(etcdctl("snapshot", "save", file.toString())).endsWith("exit 0\n");
         try (SnapshotFile saved = SnapshotFile.open(file)) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An etcd on a loopback port, Debian's or ours, with etcdctl in front of it. */
 public abstract sealed class EtcdUnderTest implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     private final @Nullable TestKeys keys;
 
@@ -51,7 +51,7 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
     }
 
     private void awaitStart() {
-        long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         String said = "";
         while (System.nanoTime() < deadline) {
             said = etcdctl(List.of("get", "probe", "--command-timeout=1s"), "", Duration.ofSeconds(5));
@@ -59,7 +59,7 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
                 return;
             }
         }
-        throw new AssertionError("no answer within " + START_PATIENCE + ": " + said);
+        throw new AssertionError("no answer within " + START_TIMEOUT + ": " + said);
     }
 
     static int freePort() {
@@ -83,10 +83,10 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
         private final Process process;
 
         /** Starts one member of a cluster; it responds once there is a quorum. */
-        static Debian oneOf(Path folder, String name, int peerPort, String cluster, Duration electionTimeout) {
+        static Debian oneOf(Path directory, String name, int peerPort, String cluster, Duration electionTimeout) {
             String peer = "http://127.0.0.1:" + peerPort;
             return new Debian(
-                    folder,
+                    directory,
                     null,
                     "--name=" + name,
                     "--listen-peer-urls=" + peer,
@@ -95,12 +95,12 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
                     "--election-timeout=" + electionTimeout.toMillis());
         }
 
-        Debian(Path folder, @Nullable TestKeys keys, String... more) {
+        Debian(Path directory, @Nullable TestKeys keys, String... more) {
             super(keys);
             List<String> command = new ArrayList<>(List.of(
                     Commands.ETCD.toString(),
                     "--name=one",
-                    "--data-dir=" + folder,
+                    "--data-dir=" + directory,
                     "--listen-client-urls=" + endpoint(),
                     "--advertise-client-urls=" + endpoint()));
             int peerPort = freePort();
@@ -116,10 +116,10 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
             }
             command.addAll(List.of(more));
             try {
-                Files.createDirectories(folder);
+                Files.createDirectories(directory);
                 process = new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("log").toFile())
+                        .redirectOutput(directory.resolve("log").toFile())
                         .start();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -148,8 +148,8 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
         private final EmbeddedStore store;
         private final EtcdServer server;
 
-        Ours(Path folder, @Nullable TestKeys keys) {
-            this(EngineConfig.in(folder), keys, Duration.ofMinutes(10));
+        Ours(Path directory, @Nullable TestKeys keys) {
+            this(EngineConfig.in(directory), keys, Duration.ofMinutes(10));
         }
 
         public Ours(EngineConfig config, @Nullable TestKeys keys, Duration progressEvery) {

@@ -29,7 +29,7 @@ class GoldenTranscriptTest {
     private static final Pattern LEASE_GRANTED = Pattern.compile("lease ([0-9a-f]+) granted");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aSessionReadsTheSameWithoutTls() {
@@ -38,13 +38,13 @@ class GoldenTranscriptTest {
 
     @Test
     void aSessionReadsTheSameWithTlsAndClientCertificates() {
-        compare(TestKeys.in(folder.resolve("keys")));
+        compare(TestKeys.in(directory.resolve("keys")));
     }
 
     private void compare(@Nullable TestKeys keys) {
         assumeTrue(Commands.areThere(), "etcd and etcdctl are not installed");
-        try (EtcdUnderTest debian = new EtcdUnderTest.Debian(folder.resolve("debian"), keys);
-                EtcdUnderTest ours = new EtcdUnderTest.Ours(folder.resolve("ours"), keys)) {
+        try (EtcdUnderTest debian = new EtcdUnderTest.Debian(directory.resolve("debian"), keys);
+                EtcdUnderTest ours = new EtcdUnderTest.Ours(directory.resolve("ours"), keys)) {
             List<String> theirs = new ArrayList<>();
             List<String> mine = new ArrayList<>();
             Thread beside = Thread.ofVirtual().start(() -> theirs.addAll(transcript(debian)));

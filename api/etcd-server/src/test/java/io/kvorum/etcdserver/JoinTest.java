@@ -38,11 +38,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests adding and removing members on the real Raft log, without the etcd API. */
 @Execution(ExecutionMode.CONCURRENT)
 class JoinTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LARGE = 1 << 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<EmbeddedStore> stores = new ArrayList<>();
 
@@ -52,7 +52,7 @@ class JoinTest {
     }
 
     private EmbeddedStore open(Member self, List<Member> initial) {
-        Path own = folder.resolve(self.id().toString());
+        Path own = directory.resolve(self.id().toString());
         JRaftLogConfig config = new JRaftLogConfig(
                 own.resolve("raft"),
                 self.id(),
@@ -111,7 +111,7 @@ class JoinTest {
         EmbeddedStore second = open(two, List.of());
         ClusterMember added = first.members().add(two.id(), urls(two), false);
         assertThat(added.isLearner()).isFalse();
-        assertThat(second.members().awaitVote(two.id(), PATIENCE)).isTrue();
+        assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
         second.members().describeSelf("two", urls(two), List.of("https://127.0.0.1:2379"));
         isOver.set(true);
         load.join();
@@ -136,7 +136,7 @@ class JoinTest {
         EmbeddedStore second = open(two, List.of());
         first.members().add(two.id(), urls(two), false);
         put(first, "a", Bytes.utf8("1"));
-        assertThat(second.members().awaitVote(two.id(), PATIENCE)).isTrue();
+        assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
         first.members().remove(two.id());
         await(() -> second.stopReason().isPresent());
         assertThat(second.stopReason().orElseThrow()).contains("was removed from its cluster");
@@ -154,11 +154,11 @@ class JoinTest {
         EmbeddedStore second = open(two, List.of());
         first.members().add(two.id(), urls(two), false);
         put(first, "a", Bytes.utf8("1"));
-        assertThat(second.members().awaitVote(two.id(), PATIENCE)).isTrue();
+        assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
         second.close();
         stores.remove(second);
         await(() -> first.leadership().leader() == null);
-        first.members().resetToSelf(99, PATIENCE);
+        first.members().resetToSelf(99, TIMEOUT);
         put(first, "a", Bytes.utf8("2"));
         assertThat(first.members().all()).extracting(ClusterMember::id).containsExactly(one.id());
     }
@@ -176,7 +176,7 @@ class JoinTest {
         assertThat(first.members().progress(two.id())).isEmpty();
 
         EmbeddedStore second = open(two, List.of());
-        assertThat(second.members().awaitVote(two.id(), PATIENCE)).isTrue();
+        assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
         second.members().remove(one.id());
         await(() -> second.leadership().isSelf());
         put(second, "a", Bytes.utf8("2"));
@@ -190,7 +190,7 @@ class JoinTest {
         first.members().add(two.id(), urls(two), true);
         EmbeddedStore second = open(two, List.of());
         assertThat(second.members().awaitVote(two.id(), Duration.ofSeconds(1))).isFalse();
-        assertThat(first.members().awaitCaughtUp(two.id(), PATIENCE)).isTrue();
+        assertThat(first.members().awaitCaughtUp(two.id(), TIMEOUT)).isTrue();
         await(() ->
                 second.members().all().stream().anyMatch(member -> member.id().equals(two.id())));
         second.members().promote(two.id());
@@ -204,14 +204,14 @@ class JoinTest {
         Member two = member(2);
         EmbeddedStore second = open(two, List.of());
         first.members().add(two.id(), urls(two), false);
-        assertThat(second.members().awaitVote(two.id(), PATIENCE)).isTrue();
+        assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
         put(first, "a", Bytes.utf8("1"));
         second.close();
         first.close();
         stores.clear();
 
         EmbeddedStore left = open(one, List.of());
-        left.resetToSelf(4711, PATIENCE);
+        left.resetToSelf(4711, TIMEOUT);
         left.close();
         stores.clear();
         EmbeddedStore again = open(one, List.of());
@@ -228,7 +228,7 @@ class JoinTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
             Thread.onSpinWait();

@@ -34,13 +34,13 @@ final class PutBenchmark {
 
     public static void main(String[] arguments) throws Exception {
         Duration duration = Duration.ofSeconds(arguments.length == 0 ? 5 : Long.parseLong(arguments[0]));
-        Path folder = Files.createTempDirectory(Path.of("target"), "put-rate");
+        Path directory = Files.createTempDirectory(Path.of("target"), "put-rate");
         Member self = new Member(
                 new MemberId(1),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort()),
                 false);
         JRaftLogConfig config = new JRaftLogConfig(
-                folder.resolve("raft"),
+                directory.resolve("raft"),
                 self.id(),
                 self.peerAddress(),
                 self.peerAddress(),
@@ -49,9 +49,12 @@ final class PutBenchmark {
                 JRaftLogConfig.SNAPSHOT_ENTRIES,
                 new PeerSecurity.PlainOnLoopback(),
                 JRaftLogConfig.Limits.DEFAULT);
-        try (EtcdUnderTest debian = new EtcdUnderTest.Debian(folder.resolve("debian"), null);
+        try (EtcdUnderTest debian = new EtcdUnderTest.Debian(directory.resolve("debian"), null);
                 EtcdUnderTest ours = new EtcdUnderTest.Ours(
-                        EngineConfig.in(folder.resolve("ours")), JRaftLog.open(config), null, Duration.ofMinutes(10))) {
+                        EngineConfig.in(directory.resolve("ours")),
+                        JRaftLog.open(config),
+                        null,
+                        Duration.ofMinutes(10))) {
             for (int clients : new int[] {64, 64, 1, 64, 256}) {
                 for (EtcdUnderTest side : List.of(debian, ours)) {
                     String name = side == debian ? "etcd" : "ours";

@@ -64,7 +64,7 @@ class StreamsTest {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private FaultyLog log;
     private EtcdUnderTest.Ours ours;
@@ -73,7 +73,7 @@ class StreamsTest {
     @BeforeEach
     void open() {
         log = new FaultyLog();
-        ours = new EtcdUnderTest.Ours(EngineConfig.in(folder.resolve("state")), log, null, Duration.ofMinutes(10));
+        ours = new EtcdUnderTest.Ours(EngineConfig.in(directory.resolve("state")), log, null, Duration.ofMinutes(10));
         channel = channel();
     }
 
@@ -357,7 +357,7 @@ class StreamsTest {
         }
         Iterator<SnapshotResponse> chunks =
                 MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
-        Path file = folder.resolve("snapshot.db");
+        Path file = directory.resolve("snapshot.db");
         long bytes = 0;
         long remaining = 0;
         long first = 0;
@@ -380,7 +380,7 @@ class StreamsTest {
     }
 
     private boolean hasNoScratch() {
-        try (var files = Files.list(folder.resolve("state/scratch"))) {
+        try (var files = Files.list(directory.resolve("state/scratch"))) {
             return files.findAny().isEmpty();
         } catch (IOException e) {
             return false;
@@ -417,10 +417,10 @@ class StreamsTest {
         run("put", "a", "1");
         run("lease", "grant", "3600");
         run("put", "a", "2");
-        Path file = folder.resolve("saved.db");
+        Path file = directory.resolve("saved.db");
         assertThat(run("snapshot", "save", file.toString())).contains("Snapshot saved at", "exit 0");
         assertThat(run("snapshot", "status", file.toString(), "-w", "fields")).contains("\"Revision\" : 3");
-        Path data = folder.resolve("restored");
+        Path data = directory.resolve("restored");
         String peer = "http://127.0.0.1:2380";
         assertThat(run(
                         "snapshot",

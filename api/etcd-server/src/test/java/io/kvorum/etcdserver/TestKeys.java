@@ -18,16 +18,16 @@ import java.util.List;
 
 /** A CA with a server and a client certificate, as files and as TLS settings. */
 public record TestKeys(Path ca, LeafFiles server, LeafFiles client, Tls tls) {
-    public static TestKeys in(Path folder) {
+    public static TestKeys in(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             CertificateAuthority authority =
-                    CertificateAuthority.openOrCreate(folder, "ca", "etcd-test", InstantSource.system());
-            Path ca = Files.writeString(folder.resolve("authority.pem"), Pem.encode(authority.chain()));
-            LeafFiles server = new LeafFiles(folder, "server");
+                    CertificateAuthority.openOrCreate(directory, "ca", "etcd-test", InstantSource.system());
+            Path ca = Files.writeString(directory.resolve("authority.pem"), Pem.encode(authority.chain()));
+            LeafFiles server = new LeafFiles(directory, "server");
             Identity identity = server.ensure(
                     authority, LeafProfile.peer("server", List.of("127.0.0.1", "localhost")), Instant.now());
-            LeafFiles client = new LeafFiles(folder, "client");
+            LeafFiles client = new LeafFiles(directory, "client");
             Identity ignored = client.ensure(authority, LeafProfile.client("client"), Instant.now());
             Tls tls = new Tls(
                     new ReloadableKeyManager(identity), Trust.in(authority.chain()), Tls.ClientCertificates.NEEDED);

@@ -32,13 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three in-process members with the real etcdctl. */
 class ThreeMembersTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]+) granted");
     private static final Pattern HASH = Pattern.compile("\"hash\":(\\d+)");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<EtcdUnderTest.Ours> members = new ArrayList<>();
 
@@ -52,7 +52,7 @@ class ThreeMembersTest {
             initial.add(new Member(new MemberId(id), address, false));
         }
         for (Member member : initial) {
-            Path own = folder.resolve(member.id().toString());
+            Path own = directory.resolve(member.id().toString());
             JRaftLogConfig config = new JRaftLogConfig(
                     own.resolve("raft"),
                     member.id(),
@@ -171,7 +171,7 @@ class ThreeMembersTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
             Thread.onSpinWait();

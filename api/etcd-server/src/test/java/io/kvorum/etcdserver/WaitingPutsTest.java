@@ -34,7 +34,7 @@ class WaitingPutsTest {
     private static final int MANY = 1000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final SlowLog log = new SlowLog();
     /** The revision or error of each response. */
@@ -67,7 +67,7 @@ class WaitingPutsTest {
 
     @BeforeEach
     void open() {
-        EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMinutes(2));
+        EngineConfig config = EngineConfig.in(directory).withRequestDeadline(Duration.ofMinutes(2));
         ours = new EtcdUnderTest.Ours(config, log, null, Duration.ofMinutes(10));
         channel = channel();
         putMany(channel, 1);

@@ -247,7 +247,7 @@ final class ValidationTest {
     }
 
     @Test
-    void mostPodFieldsAreImmutable() {
+    void maxPodFieldsAreImmutable() {
         String before =
                 pod("'containers':[{'name':'a','image':'x:1'}],'tolerations':[{'key':'k','operator':'Exists'}]");
 

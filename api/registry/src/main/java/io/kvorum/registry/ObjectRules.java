@@ -28,7 +28,7 @@ final class ObjectRules {
 
     /** @throws ApiException 422 that lists all that is wrong */
     void checkNew(ObjectFormat format, ObjectNode object) {
-        refuse(format.type(), object, validation.create(format.type(), format.kind(), object));
+        reject(format.type(), object, validation.create(format.type(), format.kind(), object));
     }
 
     /** @throws ApiException 422 that lists all that is wrong */
@@ -42,10 +42,10 @@ final class ObjectRules {
             case STATUS, APPROVAL -> validation.updateOfStatus(type, kind, object, old);
             case FINALIZE, SERVER -> validation.updateOfPart(type, kind, object, old);
         };
-        refuse(type, object, problems);
+        reject(type, object, problems);
     }
 
-    private static void refuse(ResourceType type, ObjectNode object, List<Cause> problems) {
+    private static void reject(ResourceType type, ObjectNode object, List<Cause> problems) {
         if (!problems.isEmpty()) {
             throw ApiException.invalid(
                     type.kind(), type.id().group(), Metadata.of(object).name(), problems);

@@ -247,8 +247,8 @@ public final class Registry implements AutoCloseable {
     }
 
     /** Waits until this server has seen the resourceVersion; false when the time is over first. */
-    public boolean awaitVersion(String resourceVersion, Duration patience) {
-        return StoreFailures.translated(() -> reader.awaitVersion(resourceVersion, patience));
+    public boolean awaitVersion(String resourceVersion, Duration timeout) {
+        return StoreFailures.translated(() -> reader.awaitVersion(resourceVersion, timeout));
     }
 
     public ObjectWatch watch(ResourceType type, WatchOptions options) {

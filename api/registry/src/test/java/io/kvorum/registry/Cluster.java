@@ -65,8 +65,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** The same on the store that servers have. */
-    static Cluster onDisk(Path folder) {
-        Store store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.fixed(NOW));
+    static Cluster onDisk(Path directory) {
+        Store store = EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.fixed(NOW));
         return new Cluster(store, RegistryConfiguration.STANDARD);
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DatastoreOutageTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private OutsideStore store;
     private Cluster cluster;
@@ -44,7 +44,7 @@ class DatastoreOutageTest {
             super(store);
         }
 
-        private void refuseWhileAway() {
+        private void rejectWhileAway() {
             if (isAway) {
                 throw new StoreException.NoQuorum(Instant.EPOCH, "the database does not answer");
             }
@@ -52,20 +52,20 @@ class DatastoreOutageTest {
 
         @Override
         public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
-            refuseWhileAway();
+            rejectWhileAway();
             return super.range(range, consistency);
         }
 
         @Override
         public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
-            refuseWhileAway();
+            rejectWhileAway();
             return super.txn(txn, fence);
         }
 
         @Override
-        public Revision readBarrier(Duration patience) {
-            refuseWhileAway();
-            return super.readBarrier(patience);
+        public Revision readBarrier(Duration timeout) {
+            rejectWhileAway();
+            return super.readBarrier(timeout);
         }
 
         @Override
@@ -77,7 +77,7 @@ class DatastoreOutageTest {
     @BeforeEach
     void start() {
         store = new OutsideStore(
-                EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system()));
+                EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system()));
         cluster = new Cluster(store, RegistryConfiguration.STANDARD);
         cluster.create(cluster.configMaps, configMap("a", "1"));
         cluster.registry.list(cluster.configMaps, ListOptions.ALL);

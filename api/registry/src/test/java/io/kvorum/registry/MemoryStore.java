@@ -186,9 +186,9 @@ public final class MemoryStore implements Store {
         }
 
         @Override
-        public Optional<WatchBatch> next(Duration patience) throws InterruptedException {
+        public Optional<WatchBatch> next(Duration timeout) throws InterruptedException {
             synchronized (MemoryStore.this) {
-                long deadline = System.nanoTime() + patience.toNanos();
+                long deadline = System.nanoTime() + timeout.toNanos();
                 while (revision < next || holdsWatches) {
                     long left = (deadline - System.nanoTime()) / 1_000_000;
                     if (left <= 0) {
@@ -217,7 +217,7 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public Revision readBarrier(Duration patience) {
+    public Revision readBarrier(Duration timeout) {
         return readBarrier();
     }
 

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReadingWhileQuorumIsLostTest {
     /** The request timeout of kubectl and many other clients. */
-    private static final Duration A_CLIENTS_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration A_CLIENTS_TIMEOUT = Duration.ofSeconds(5);
 
     private final FaultyLog log = new FaultyLog();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AutoClose
     private Cluster cluster;
@@ -32,7 +32,7 @@ class ReadingWhileQuorumIsLostTest {
     @BeforeEach
     void start() {
         cluster = new Cluster(
-                EmbeddedStore.open(EngineConfig.in(folder), log, InstantSource.system()),
+                EmbeddedStore.open(EngineConfig.in(directory), log, InstantSource.system()),
                 RegistryConfiguration.STANDARD);
         cluster.create(cluster.configMaps, configMap("a", "1"));
     }
@@ -47,6 +47,6 @@ class ReadingWhileQuorumIsLostTest {
         log.loseLeader();
 
         assertThat(read.get(20, TimeUnit.SECONDS).staleSince()).isNotNull();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(A_CLIENTS_PATIENCE);
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(A_CLIENTS_TIMEOUT);
     }
 }

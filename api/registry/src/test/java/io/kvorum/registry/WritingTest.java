@@ -533,7 +533,7 @@ class WritingTest {
         assertThatThrownBy(() -> cluster.create(cluster.configMaps, configMap("b", "1")))
                 .isInstanceOfSatisfying(
                         ApiException.class,
-                        refused -> assertThat(refused.status().details().retryAfterSeconds())
+                        rejected -> assertThat(rejected.status().details().retryAfterSeconds())
                                 .isZero());
     }
 

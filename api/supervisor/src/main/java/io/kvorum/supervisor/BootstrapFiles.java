@@ -21,10 +21,10 @@ public final class BootstrapFiles {
     /** K3s's names of the files, and their paths under {@code <data-dir>/server}. */
     private static final Map<String, String> FILES = files();
 
-    private final Path serverFolder;
+    private final Path serverDirectory;
 
-    public BootstrapFiles(Path serverFolder) {
-        this.serverFolder = serverFolder;
+    public BootstrapFiles(Path serverDirectory) {
+        this.serverDirectory = serverDirectory;
     }
 
     private static Map<String, String> files() {
@@ -52,7 +52,7 @@ public final class BootstrapFiles {
     public byte[] read() throws IOException {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         for (Map.Entry<String, String> entry : FILES.entrySet()) {
-            Path file = serverFolder.resolve(entry.getValue());
+            Path file = serverDirectory.resolve(entry.getValue());
             if (Files.exists(file)) {
                 document.putObject(entry.getKey())
                         .put(
@@ -80,7 +80,7 @@ public final class BootstrapFiles {
             if (!content.isEmpty()) {
                 String mode = entry.getValue().endsWith(".crt") ? "rw-r--r--" : "rw-------";
                 String text = new String(Base64.getDecoder().decode(content), StandardCharsets.UTF_8);
-                AtomicFile.write(serverFolder.resolve(entry.getValue()), text, mode);
+                AtomicFile.write(serverDirectory.resolve(entry.getValue()), text, mode);
             }
         }
     }

@@ -2,7 +2,7 @@ package io.kvorum.supervisor;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.supervisor.Route.Access;
-import io.kvorum.supervisor.StoreMembers.JoinRefused;
+import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -45,7 +45,7 @@ public final class MemberEndpoints {
                 true);
         try {
             Replies.json(exchange, document(members.join(node, newcomer)));
-        } catch (JoinRefused e) {
+        } catch (JoinRejected e) {
             throw new RequestRejected(e.isPermanent() ? 409 : 503, String.valueOf(e.getMessage()));
         }
     }

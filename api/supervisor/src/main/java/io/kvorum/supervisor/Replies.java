@@ -20,20 +20,20 @@ final class Replies {
     }
 
     /** A Kubernetes Status, which kubectl and K3s's agents show as text. */
-    static void refusal(Exchange exchange, RequestRejected refusal) throws IOException {
+    static void rejection(Exchange exchange, RequestRejected rejection) throws IOException {
         ObjectNode status = JsonMapper.shared().createObjectNode();
         status.put("kind", "Status").put("apiVersion", "v1");
         status.putObject("metadata");
         status.put("status", "Failure")
-                .put("message", refusal.getMessage())
-                .put("reason", refusal.reason())
-                .put("code", refusal.status());
-        switch (refusal.status()) {
+                .put("message", rejection.getMessage())
+                .put("reason", rejection.reason())
+                .put("code", rejection.status());
+        switch (rejection.status()) {
             case 401 -> exchange.responseHeaders().set("WWW-Authenticate", "Basic realm=\"kvorum\"");
             case 429, 503 -> exchange.responseHeaders().set("Retry-After", "1");
             default -> {}
         }
-        exchange.respond(refusal.status(), "application/json", bytes(status.toString()));
+        exchange.respond(rejection.status(), "application/json", bytes(status.toString()));
     }
 
     private static byte[] bytes(String text) {

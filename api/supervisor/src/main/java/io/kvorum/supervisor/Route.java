@@ -25,19 +25,19 @@ public record Route(String path, List<String> methods, Access access, Handler ha
         /** Only servers may get the CA keys, and the token that decrypts them. */
         SERVERS(EnumSet.of(Role.SERVER), "is only for servers; join with the server token, not the agent token"),
         /** The operations of server commands, such as snapshots. */
-        SERVERS_AND_ADMINISTRATORS(EnumSet.of(Role.SERVER, Role.ADMINISTRATOR), SERVERS.refusal);
+        SERVERS_AND_ADMINISTRATORS(EnumSet.of(Role.SERVER, Role.ADMINISTRATOR), SERVERS.rejection);
 
         private final Set<Role> roles;
-        private final String refusal;
+        private final String rejection;
 
-        Access(Set<Role> roles, String refusal) {
+        Access(Set<Role> roles, String rejection) {
             this.roles = roles;
-            this.refusal = refusal;
+            this.rejection = rejection;
         }
 
         void require(SupervisorCaller caller, String path) {
             if (!roles.contains(caller.role())) {
-                throw new RequestRejected(403, "forbidden: %s %s".formatted(path, refusal));
+                throw new RequestRejected(403, "forbidden: %s %s".formatted(path, rejection));
             }
         }
     }

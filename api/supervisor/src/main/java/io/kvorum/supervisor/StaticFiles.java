@@ -9,7 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /** Serves the files in {@code server/static} without authentication, such as charts for the Helm Jobs. Thread-safe. */
-record StaticFiles(Path folder) implements Endpoint {
+record StaticFiles(Path directory) implements Endpoint {
     static final String PREFIX = "/static/";
 
     @Override
@@ -26,8 +26,8 @@ record StaticFiles(Path folder) implements Endpoint {
 
     private Path file(String name) {
         try {
-            Path file = folder.resolve(name).normalize();
-            if (file.startsWith(folder) && Files.isRegularFile(file)) {
+            Path file = directory.resolve(name).normalize();
+            if (file.startsWith(directory) && Files.isRegularFile(file)) {
                 return file;
             }
         } catch (InvalidPathException e) {

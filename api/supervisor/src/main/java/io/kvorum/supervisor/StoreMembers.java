@@ -26,16 +26,16 @@ public interface StoreMembers {
      * Adds a running, empty member and returns when it is a voter. Concurrent joins run one at a time.
      *
      * @param nodeName of the server; a dead member with this name is replaced
-     * @throws JoinRefused if the join is not allowed, or not now
+     * @throws JoinRejected if the join is not allowed, or not now
      */
     List<StoreMember> join(String nodeName, StoreMember newcomer);
 
     /** Thrown when a server's join is rejected. */
-    final class JoinRefused extends RuntimeException {
+    final class JoinRejected extends RuntimeException {
         private final boolean isPermanent;
 
         /** @param isPermanent whether retrying is pointless */
-        public JoinRefused(String reason, boolean isPermanent) {
+        public JoinRejected(String reason, boolean isPermanent) {
             super(reason);
             this.isPermanent = isPermanent;
         }

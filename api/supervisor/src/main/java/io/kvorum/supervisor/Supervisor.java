@@ -34,7 +34,7 @@ public final class Supervisor implements Endpoint {
     private static final int READING = 20;
 
     private static final int WRITING = 10;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final SupervisorParts parts;
     private final Endpoint api;
@@ -64,7 +64,8 @@ public final class Supervisor implements Endpoint {
                         StaticFiles.PREFIX,
                         read,
                         Access.ANYBODY,
-                        new StaticFiles(parts.serverFolder().resolve("static").toAbsolutePath())),
+                        new StaticFiles(
+                                parts.serverDirectory().resolve("static").toAbsolutePath())),
                 Route.of(PREFIX + "readyz", ANY_METHOD, Access.JOINING, this::ready),
                 Route.of(PREFIX + "server-ca.crt", ANY_METHOD, Access.JOINING, this::serverCa),
                 Route.of(PREFIX + "client-ca.crt", ANY_METHOD, Access.JOINING, this::clientCa),
@@ -87,24 +88,24 @@ public final class Supervisor implements Endpoint {
         }
         try {
             answer(path, exchange);
-        } catch (RequestRejected refusal) {
-            refuse(exchange, refusal);
+        } catch (RequestRejected rejection) {
+            reject(exchange, rejection);
         } catch (IOException | RuntimeException e) {
             if (exchange.isCommitted()) {
                 throw e;
             }
             LOG.atWarn().addKeyValue("path", path).setCause(e).log("failed to serve a joining node");
-            refuse(exchange, new RequestRejected(503, "this server is unavailable: " + e.getMessage()));
+            reject(exchange, new RequestRejected(503, "this server is unavailable: " + e.getMessage()));
         }
     }
 
-    private static void refuse(Exchange exchange, RequestRejected refusal) throws IOException {
+    private static void reject(Exchange exchange, RequestRejected rejection) throws IOException {
         LOG.atDebug()
                 .addKeyValue("path", exchange.path())
                 .addKeyValue("from", exchange.remoteAddress())
-                .addKeyValue("status", refusal.status())
+                .addKeyValue("status", rejection.status())
                 .log("refused");
-        Replies.refusal(exchange, refusal);
+        Replies.rejection(exchange, rejection);
     }
 
     private void answer(String path, Exchange exchange) throws IOException {
@@ -139,7 +140,7 @@ public final class Supervisor implements Endpoint {
     private void within(Exchange exchange, Work work) throws IOException {
         Semaphore limit = exchange.method().equals("GET") ? readers : writers;
         try {
-            if (!limit.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!limit.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new RequestRejected(429, "too many nodes are joining at once; try again");
             }
         } catch (InterruptedException e) {
@@ -179,7 +180,7 @@ public final class Supervisor implements Endpoint {
 
     private void bootstrapData(Exchange exchange) throws IOException {
         noteAddress(exchange);
-        exchange.respond(200, "application/json", new BootstrapFiles(parts.serverFolder()).read());
+        exchange.respond(200, "application/json", new BootstrapFiles(parts.serverDirectory()).read());
     }
 
     /** Lasts as long as the node runs, so it does not count towards the concurrency limit. */

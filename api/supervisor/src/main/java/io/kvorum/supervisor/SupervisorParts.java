@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Dependencies of the supervisor.
  *
- * @param serverFolder {@code <data-dir>/server}
+ * @param serverDirectory {@code <data-dir>/server}
  * @param isReady whether this server's API is ready
  * @param joinedBy receives the host name or address at which a caller with a valid token reached this server
  * @param tunnels accepts node tunnels; null if they are disabled
  */
 public record SupervisorParts(
-        Path serverFolder,
+        Path serverDirectory,
         ServerCertificates certificates,
         JoinTokens tokens,
         ClusterApi cluster,

@@ -18,12 +18,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 class ClusterApiTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ClusterApi api(Endpoint endpoint) {
         return new ClusterApi(
                 endpoint,
-                ServerCertificates.open(folder, InstantSource.fixed(Instant.EPOCH))
+                ServerCertificates.open(directory, InstantSource.fixed(Instant.EPOCH))
                         .supervisor());
     }
 

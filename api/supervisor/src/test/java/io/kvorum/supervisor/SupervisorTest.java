@@ -10,6 +10,7 @@ import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ class SupervisorTest {
 
     /** One set of keys for all tests: making them takes most of the time. */
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static ServerCertificates certificates;
 
@@ -51,14 +52,14 @@ class SupervisorTest {
 
     @BeforeAll
     static void makeKeys() {
-        certificates = ServerCertificates.open(folder.resolve("tls"), CLOCK);
+        certificates = ServerCertificates.open(directory.resolve("tls"), CLOCK);
     }
 
     @BeforeEach
     void start() {
         supervisor = new Supervisor(
                 new SupervisorParts(
-                        folder,
+                        directory,
                         certificates,
                         new JoinTokens(() -> "for-servers", () -> "for-agents"),
                         new ClusterApi(api, certificates.supervisor()),
@@ -112,7 +113,7 @@ class SupervisorTest {
         @Override
         public List<StoreMember> join(String nodeName, StoreMember newcomer) {
             if (nodeName.equals("taken")) {
-                throw new JoinRefused("a server named taken runs already", true);
+                throw new JoinRejected("a server named taken runs already", true);
             }
             joined.add(newcomer);
             return all();
@@ -151,7 +152,7 @@ class SupervisorTest {
 
     @Test
     void onlyStaticFilesAreServedWithoutAuthentication() throws IOException {
-        Path charts = Files.createDirectories(folder.resolve("static/charts"));
+        Path charts = Files.createDirectories(directory.resolve("static/charts"));
         Files.writeString(charts.resolve("shop-1.0.0.tgz"), "chart");
         assertThat(get("/static/charts/shop-1.0.0.tgz").body()).isEqualTo("chart");
         assertThat(get("/static/charts").status()).isEqualTo(404);
@@ -180,13 +181,13 @@ class SupervisorTest {
     void aServerGetsEveryKeyAndWritesTheSameFiles() throws IOException {
         byte[] document =
                 get("/v1-k3s/server-bootstrap", "server", "for-servers").body().getBytes(StandardCharsets.UTF_8);
-        Path other = folder.resolve("other");
+        Path other = directory.resolve("other");
 
         new BootstrapFiles(other).write(document);
 
         for (String file :
                 List.of("tls/server-ca.key", "tls/client-ca.crt", "tls/etcd/peer-ca.key", "tls/service.key")) {
-            assertThat(other.resolve(file)).hasSameTextualContentAs(folder.resolve(file));
+            assertThat(other.resolve(file)).hasSameTextualContentAs(directory.resolve(file));
         }
         assertThat(Files.getPosixFilePermissions(other.resolve("tls/service.key")))
                 .hasSize(2);

@@ -54,7 +54,7 @@ final class CertificateCommand implements Runnable {
                 names = {"-d", "--data-dir"},
                 defaultValue = NodeSettings.DATA_DIR,
                 description = "Data directory (default: ${DEFAULT-VALUE})")
-        private Path dataFolder;
+        private Path dataDirectory;
 
         @Option(
                 names = {"-s", "--service"},
@@ -63,12 +63,12 @@ final class CertificateCommand implements Runnable {
         private List<String> services = new ArrayList<>();
 
         CertificateReport report() {
-            if (!Files.isDirectory(dataFolder)) {
+            if (!Files.isDirectory(dataDirectory)) {
                 throw new OperatorError(
                         "directory %s does not exist: no server or agent has run on this host, or --data-dir is missing"
-                                .formatted(dataFolder));
+                                .formatted(dataDirectory));
             }
-            return new CertificateReport(dataFolder);
+            return new CertificateReport(dataDirectory);
         }
     }
 
@@ -127,7 +127,7 @@ final class CertificateCommand implements Runnable {
         private static String sentence(Line line) {
             return "%s/%s: certificate %s (%s) %s %s"
                     .formatted(
-                            line.folder(),
+                            line.directory(),
                             line.file(),
                             line.subject(),
                             String.join(",", line.usages()),
@@ -195,7 +195,7 @@ final class CertificateCommand implements Runnable {
             ArrayNode all = JsonMapper.shared().createArrayNode();
             for (Line line : lines) {
                 ObjectNode entry = all.addObject();
-                entry.put("filename", line.folder().resolve(line.file()).toString());
+                entry.put("filename", line.directory().resolve(line.file()).toString());
                 entry.put("subject", line.subject());
                 ArrayNode usages = entry.putArray("usages");
                 line.usages().forEach(usages::add);
@@ -228,11 +228,11 @@ final class CertificateCommand implements Runnable {
             List<Path> files = orWrongUse(spec, () -> choice.report().present(choice.services));
             PrintWriter out = spec.commandLine().getOut();
             if (files.isEmpty()) {
-                throw new OperatorError("no matching certificates in " + choice.dataFolder);
+                throw new OperatorError("no matching certificates in " + choice.dataDirectory);
             }
             long now = InstantSource.system().instant().getEpochSecond();
             for (Path file : files) {
-                Path aside = asideFolder(file, now);
+                Path aside = asideDirectory(file, now);
                 Files.createDirectories(aside);
                 String name = file.getFileName().toString().replaceAll("\\.crt$", "");
                 // Move the key last: a concurrent reader then finds a mismatched pair and issues a new one.
@@ -250,12 +250,12 @@ final class CertificateCommand implements Runnable {
         }
 
         /** Returns the backup directory: {@code server/tls-<unix time>} or {@code agent/tls-<unix time>}. */
-        private Path asideFolder(Path file, long now) {
-            Path tls = choice.dataFolder.resolve("server/tls");
+        private Path asideDirectory(Path file, long now) {
+            Path tls = choice.dataDirectory.resolve("server/tls");
             boolean isServers = file.startsWith(tls);
-            Path folder = choice.dataFolder.resolve((isServers ? "server" : "agent") + "/tls-" + now);
+            Path directory = choice.dataDirectory.resolve((isServers ? "server" : "agent") + "/tls-" + now);
             Path below = isServers ? tls.relativize(file).getParent() : null;
-            return below == null ? folder : folder.resolve(below);
+            return below == null ? directory : directory.resolve(below);
         }
     }
 }

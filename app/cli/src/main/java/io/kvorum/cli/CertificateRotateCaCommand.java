@@ -31,7 +31,7 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
             names = {"-d", "--data-dir"},
             defaultValue = NodeSettings.DATA_DIR,
             description = "Data directory (default: ${DEFAULT-VALUE})")
-    private Path dataFolder;
+    private Path dataDirectory;
 
     @Option(
             names = {"-s", "--server"},
@@ -52,7 +52,7 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Logging.start(false);
-        var admin = new CaRotationClient(dataFolder.resolve("server"), server, InstantSource.system());
+        var admin = new CaRotationClient(dataDirectory.resolve("server"), server, InstantSource.system());
         Path given = path;
         if (given == null) {
             admin.rotate();

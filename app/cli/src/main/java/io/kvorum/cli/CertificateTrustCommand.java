@@ -35,7 +35,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
     private static final int LIMIT_SECONDS = 60;
 
     /** A Linux distribution's directory of trust anchors, and the command that updates the trust store from it. */
-    private record Anchors(Path folder, List<String> renewal) {}
+    private record Anchors(Path directory, List<String> renewal) {}
 
     private static final List<Anchors> KNOWN = List.of(
             new Anchors(Path.of("/usr/local/share/ca-certificates"), List.of("update-ca-certificates")),
@@ -49,7 +49,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
             names = {"-d", "--data-dir"},
             defaultValue = NodeSettings.DATA_DIR,
             description = "Data directory (default: ${DEFAULT-VALUE})")
-    private Path dataFolder;
+    private Path dataDirectory;
 
     @Option(names = "--remove", description = "Remove the CAs from the trust store")
     private boolean isRemoval;
@@ -58,11 +58,11 @@ final class CertificateTrustCommand implements Callable<Integer> {
             names = "--anchors",
             hidden = true,
             description = "Use this trust anchor directory, and do not run the system's update command")
-    private Path otherFolder;
+    private Path otherDirectory;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Anchors anchors = otherFolder == null ? ofThisSystem() : new Anchors(otherFolder, List.of());
+        Anchors anchors = otherDirectory == null ? ofThisSystem() : new Anchors(otherDirectory, List.of());
         PrintWriter out = spec.commandLine().getOut();
         try {
             if (isRemoval) {
@@ -71,7 +71,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
                 put(anchors, out);
             }
         } catch (AccessDeniedException e) {
-            throw new OperatorError("cannot modify %s: run this command as root".formatted(anchors.folder()), e);
+            throw new OperatorError("cannot modify %s: run this command as root".formatted(anchors.directory()), e);
         }
         renew(anchors);
         out.flush();
@@ -80,7 +80,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
 
     private static Anchors ofThisSystem() {
         return KNOWN.stream()
-                .filter(one -> Files.isDirectory(one.folder()))
+                .filter(one -> Files.isDirectory(one.directory()))
                 .findFirst()
                 .orElseThrow(() -> new OperatorError(
                         "cannot find the system trust store; install the package ca-certificates, or pass --cacert to "
@@ -90,20 +90,20 @@ final class CertificateTrustCommand implements Callable<Integer> {
     /** Returns this node's CA certificates by their names in the trust store. A server has more than an agent. */
     private Map<String, Path> authorities() throws IOException {
         Map<String, Path> found = new LinkedHashMap<>();
-        Path tls = dataFolder.resolve("server/tls");
+        Path tls = dataDirectory.resolve("server/tls");
         try {
             addIfThere(found, "kvorum-server-ca.crt", tls.resolve("server-ca.crt"));
             addIfThere(found, "kvorum-etcd-server-ca.crt", tls.resolve("etcd/server-ca.crt"));
             if (found.isEmpty()) {
-                addIfThere(found, "kvorum-server-ca.crt", dataFolder.resolve("agent/server-ca.crt"));
+                addIfThere(found, "kvorum-server-ca.crt", dataDirectory.resolve("agent/server-ca.crt"));
             }
         } catch (AccessDeniedException e) {
-            throw new OperatorError("cannot read %s: run this command as root".formatted(dataFolder), e);
+            throw new OperatorError("cannot read %s: run this command as root".formatted(dataDirectory), e);
         }
         if (found.isEmpty()) {
             throw new OperatorError(
                     "no CA certificates in %s: no server or agent has run on this host, or --data-dir is missing"
-                            .formatted(dataFolder));
+                            .formatted(dataDirectory));
         }
         return found;
     }
@@ -117,8 +117,8 @@ final class CertificateTrustCommand implements Callable<Integer> {
 
     private void put(Anchors anchors, PrintWriter out) throws IOException {
         for (Map.Entry<String, Path> authority : authorities().entrySet()) {
-            Path target = anchors.folder().resolve(authority.getKey());
-            Path next = anchors.folder().resolve(authority.getKey() + ".new");
+            Path target = anchors.directory().resolve(authority.getKey());
+            Path next = anchors.directory().resolve(authority.getKey() + ".new");
             Files.copy(authority.getValue(), next, StandardCopyOption.REPLACE_EXISTING);
             AtomicFile.publish(next, target);
             out.println("trusted " + authority.getValue());
@@ -127,7 +127,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
 
     private static void remove(Anchors anchors, PrintWriter out) throws IOException {
         List<Path> ours = new ArrayList<>();
-        try (var files = Files.newDirectoryStream(anchors.folder(), "kvorum-*.crt")) {
+        try (var files = Files.newDirectoryStream(anchors.directory(), "kvorum-*.crt")) {
             files.forEach(ours::add);
         }
         for (Path file : ours) {

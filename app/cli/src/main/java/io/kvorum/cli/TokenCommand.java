@@ -76,10 +76,10 @@ final class TokenCommand implements Runnable {
 
         /** Opens a client for read requests, which use no library that logs. */
         TokenClient openToRead() {
-            Path serverFolder = dataDir.resolve("server");
+            Path serverDirectory = dataDir.resolve("server");
             return kubeconfig == null
-                    ? new TokenClient(serverFolder, server)
-                    : new TokenClient(serverFolder, kubeconfig);
+                    ? new TokenClient(serverDirectory, server)
+                    : new TokenClient(serverDirectory, kubeconfig);
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CompletionCommandTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static String script(String shell) {
         var out = new StringWriter();
@@ -23,7 +23,7 @@ final class CompletionCommandTest {
 
     /** Runs bash to get its completions. */
     private List<String> offered(String... typed) throws Exception {
-        Path script = Files.writeString(folder.resolve("completion"), script("bash"));
+        Path script = Files.writeString(directory.resolve("completion"), script("bash"));
         String words = String.join(" ", typed);
         String ask = """
                 source %s

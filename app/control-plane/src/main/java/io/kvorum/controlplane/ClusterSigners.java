@@ -31,7 +31,7 @@ public final class ClusterSigners implements CertificateSigners {
         try {
             CertificateRequest parsed = parsed(request);
             return signer.get()
-                    .refusal(parsed, request.getUsages())
+                    .rejection(parsed, request.getUsages())
                     .<Verdict>map(Verdict.Unacceptable::new)
                     .orElseGet(() -> new Verdict.Acceptable(parsed.subjectName().commonName()));
         } catch (PkiException e) {

@@ -9,13 +9,13 @@ import java.util.OptionalLong;
 /**
  * Settings of one server's control plane.
  *
- * @param folder the directory for certificates, keys and the datastore: {@code <data-dir>/server}
+ * @param directory the directory for certificates, keys and the datastore: {@code <data-dir>/server}
  * @param nodeName the name of the node that it runs on
  * @param peer the address at which other etcd members reach this one
  * @param advertised the address at which clients reach the API server
  */
 public record ControlPlaneSettings(
-        Path folder,
+        Path directory,
         String nodeName,
         InetSocketAddress peer,
         InetSocketAddress advertised,
@@ -36,8 +36,8 @@ public record ControlPlaneSettings(
         }
     }
 
-    Path storeFolder() {
-        return folder.resolve("db/etcd");
+    Path storeDirectory() {
+        return directory.resolve("db/etcd");
     }
 
     /** Returns the TLS rules of the API port. */
@@ -60,8 +60,8 @@ public record ControlPlaneSettings(
      *
      * @throws io.kvorum.model.OperatorError if an argument is invalid
      */
-    public void refuseUnfitEtcdArguments() {
-        var _ = etcd().engine(storeFolder());
+    public void rejectUnfitEtcdArguments() {
+        var _ = etcd().engine(storeDirectory());
         var _ = etcd().snapshotEntries();
         var _ = etcd().tls();
     }

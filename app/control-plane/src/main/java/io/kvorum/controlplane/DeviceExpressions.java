@@ -15,14 +15,14 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Evaluates CEL device selectors for the scheduler, in the same way as the API server. Thread-safe. */
 final class DeviceExpressions implements DeviceSelectors {
-    private static final int MOST_KEPT = 200;
+    private static final int MAX_KEPT = 200;
 
     private final Map<String, DeviceExpression> compiled = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, DeviceExpression> eldest) {
-            return size() > MOST_KEPT;
+            return size() > MAX_KEPT;
         }
     };
 

@@ -67,24 +67,24 @@ public final class EmbeddedStoreStartup {
             MemberIdentity member,
             StoreOrigin origin) {
         return JRaftLog.open(
-                logConfig(settings, folder(settings), peerSecurity(settings, certificates, names), member, origin));
+                logConfig(settings, directory(settings), peerSecurity(settings, certificates, names), member, origin));
     }
 
     public static EmbeddedStore open(ControlPlaneSettings settings, JRaftLog log, InstantSource clock) {
-        return EmbeddedStore.open(settings.etcd().engine(folder(settings).resolve("state")), log, clock);
+        return EmbeddedStore.open(settings.etcd().engine(directory(settings).resolve("state")), log, clock);
     }
 
     /** Uses the peer CA's key as the shared secret, because only this cluster's servers have it. */
     public static MemberDiscovery search(ControlPlaneSettings settings, MemberIdentity member, JRaftLog log) {
-        byte[] secret = Pem.keyPair(settings.folder().resolve("tls/etcd/peer-ca.key"))
+        byte[] secret = Pem.keyPair(settings.directory().resolve("tls/etcd/peer-ca.key"))
                 .getPrivate()
                 .getEncoded();
         var own = new MemberAnnouncement(member.clusterId(), member.id(), settings.peer());
         return new MemberDiscovery(own, secret, log::leadership, log::learnAddress).start();
     }
 
-    private static Path folder(ControlPlaneSettings settings) {
-        return settings.storeFolder().resolve("member");
+    private static Path directory(ControlPlaneSettings settings) {
+        return settings.storeDirectory().resolve("member");
     }
 
     private static PeerSecurity peerSecurity(
@@ -99,14 +99,14 @@ public final class EmbeddedStoreStartup {
 
     private static JRaftLogConfig logConfig(
             ControlPlaneSettings settings,
-            Path folder,
+            Path directory,
             PeerSecurity security,
             MemberIdentity member,
             StoreOrigin origin) {
         var address = settings.peer();
         var arguments = settings.etcd();
         return new JRaftLogConfig(
-                folder.resolve("wal"),
+                directory.resolve("wal"),
                 member.id(),
                 address,
                 address,
@@ -125,12 +125,12 @@ public final class EmbeddedStoreStartup {
         return new OperatorError(
                 ("this server was removed from its cluster and has stopped serving. To rejoin as a new member, "
                                 + "run rm -rf %s and start the server")
-                        .formatted(settings.storeFolder()),
+                        .formatted(settings.storeDirectory()),
                 cause);
     }
 
     /** @throws OperatorError if the store has stopped and no longer serves reads */
-    public static void refuseStopped(ControlPlaneSettings settings, EmbeddedStore store) {
+    public static void rejectStopped(ControlPlaneSettings settings, EmbeddedStore store) {
         try {
             store.range(new Operation.Range(KeyRange.single(Key.of("kvorum"))), Consistency.SERIALIZABLE);
         } catch (StoreException.Stopped e) {

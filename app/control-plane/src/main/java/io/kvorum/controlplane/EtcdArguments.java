@@ -74,8 +74,8 @@ public record EtcdArguments(Map<String, String> values) {
     }
 
     /** Returns the configuration of a store in this directory. */
-    public EngineConfig engine(Path folder) {
-        EngineConfig config = EngineConfig.in(folder).withAutoCompaction(autoCompaction());
+    public EngineConfig engine(Path directory) {
+        EngineConfig config = EngineConfig.in(directory).withAutoCompaction(autoCompaction());
         // as in etcd, a request may outlast two elections
         Duration twoElections = Duration.ofSeconds(5).plus(timings().election().multipliedBy(2));
         if (twoElections.compareTo(config.requestDeadline()) > 0) {

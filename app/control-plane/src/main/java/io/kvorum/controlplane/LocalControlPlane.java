@@ -53,13 +53,13 @@ public final class LocalControlPlane implements AutoCloseable {
     /**
      * Returns when the API accepts writes.
      *
-     * @param folder the directory for certificates and data; created if missing
+     * @param directory the directory for certificates and data; created if missing
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public static LocalControlPlane start(Path folder) throws InterruptedException {
+    public static LocalControlPlane start(Path directory) throws InterruptedException {
         var parts = new ShutdownStack();
         try {
-            return start(folder, parts);
+            return start(directory, parts);
         } catch (InterruptedException | RuntimeException e) {
             parts.close();
             throw e;
@@ -69,21 +69,22 @@ public final class LocalControlPlane implements AutoCloseable {
         }
     }
 
-    private static LocalControlPlane start(Path folder, ShutdownStack parts) throws InterruptedException, IOException {
-        parts.started("data directory lock", DataDirectoryLock.take(folder));
+    private static LocalControlPlane start(Path directory, ShutdownStack parts)
+            throws InterruptedException, IOException {
+        parts.started("data directory lock", DataDirectoryLock.take(directory));
         InstantSource clock = InstantSource.system();
-        var certificates = ServerCertificates.open(folder.resolve("tls"), clock);
+        var certificates = ServerCertificates.open(directory.resolve("tls"), clock);
         var api = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
         var settings = new ControlPlaneSettings(
-                folder,
+                directory,
                 NODE,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort()),
                 api,
                 ClusterNetwork.STANDARD,
                 FailoverProfile.of(false),
                 ControlPlaneSettings.Arguments.NONE);
-        StoreOrigin origin = StoreOrigin.of(folder, false);
-        MemberIdentity member = MemberIdentity.ensure(settings.storeFolder(), NODE, null);
+        StoreOrigin origin = StoreOrigin.of(directory, false);
+        MemberIdentity member = MemberIdentity.ensure(settings.storeDirectory(), NODE, null);
         var names = new ServerCertificates.Names(
                 NODE,
                 List.of("127.0.0.1", "localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"),
@@ -94,10 +95,10 @@ public final class LocalControlPlane implements AutoCloseable {
         var store = plane.openStore(names, member, origin).store();
         if (!EmbeddedStoreStartup.awaitLeader(store, START_LIMIT)) {
             throw new OperatorError(
-                    "the store in %s has no leader after %d s".formatted(folder, START_LIMIT.toSeconds()));
+                    "the store in %s has no leader after %d s".formatted(directory, START_LIMIT.toSeconds()));
         }
         ApiServer apiServer = plane.startApi(
-                store, new EtcdMembership(folder, store, member), KubeletTunnels.none(), ValueEncryption.none());
+                store, new EtcdMembership(directory, store, member), KubeletTunnels.none(), ValueEncryption.none());
         var listener = parts.started(
                 "HTTPS listener",
                 new HttpsServer(

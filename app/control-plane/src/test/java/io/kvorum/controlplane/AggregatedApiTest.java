@@ -20,16 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class AggregatedApiTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicBoolean isReady = new AtomicBoolean();
 
     @Test
     void apiServiceIsAvailableOnceItsServerResponds() throws Exception {
-        try (LocalControlPlane plane = LocalControlPlane.start(folder.resolve("plane"));
+        try (LocalControlPlane plane = LocalControlPlane.start(directory.resolve("plane"));
                 KubernetesClient client = plane.client()) {
             HttpsServer server = ExtensionApiServer.start(
-                    folder,
+                    directory,
                     client,
                     exchange -> exchange.respond(
                             isReady.get() ? 200 : 500,

@@ -27,16 +27,16 @@ class AutoscalingTest {
     private static final Map<String, String> LABELS = Map.of("app", "web");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicReference<String> metrics = new AtomicReference<>("{\"items\":[]}");
 
     @Test
     void deploymentScalesWithPodUsage() throws Exception {
-        try (LocalControlPlane plane = LocalControlPlane.start(folder.resolve("plane"));
+        try (LocalControlPlane plane = LocalControlPlane.start(directory.resolve("plane"));
                 KubernetesClient client = plane.client()) {
             HttpsServer server = ExtensionApiServer.start(
-                    folder,
+                    directory,
                     client,
                     exchange -> exchange.respond(
                             200, "application/json", metrics.get().getBytes(StandardCharsets.UTF_8)));

@@ -24,14 +24,14 @@ import java.util.concurrent.TimeUnit;
 final class ExtensionApiServer {
     private ExtensionApiServer() {}
 
-    static HttpsServer start(Path folder, KubernetesClient client, Endpoint endpoint) {
+    static HttpsServer start(Path directory, KubernetesClient client, Endpoint endpoint) {
         String frontProxy = client.configMaps()
                 .inNamespace("kube-system")
                 .withName("extension-apiserver-authentication")
                 .waitUntilCondition(map -> map != null, 60, TimeUnit.SECONDS)
                 .getData()
                 .get("requestheader-client-ca-file");
-        var authority = CertificateAuthority.openOrCreate(folder, "other", "other", InstantSource.system());
+        var authority = CertificateAuthority.openOrCreate(directory, "other", "other", InstantSource.system());
         HttpsServer server = new HttpsServer(
                 HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)),
                 new Tls(

@@ -21,7 +21,7 @@ class LeaderTasksTest {
     private static final InstantSource CLOCK = InstantSource.system();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void closeStopsTasksThatStillWaitForTheApi() throws InterruptedException {
@@ -75,7 +75,7 @@ class LeaderTasksTest {
     }
 
     private LeaderTasks tasks(Endpoint api, LeaderTask further) {
-        var certificates = ServerCertificates.open(folder.resolve("tls"), CLOCK);
+        var certificates = ServerCertificates.open(directory.resolve("tls"), CLOCK);
         var keys = certificates.live(certificates.supervisor());
         return new LeaderTasks(
                 new LeaderTasks.ApiAccess(api, keys, keys, keys),

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class LocalControlPlaneTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aDeploymentGetsItsPodsAndEverythingOutlivesARestart() throws Exception {
-        try (LocalControlPlane plane = LocalControlPlane.start(folder);
+        try (LocalControlPlane plane = LocalControlPlane.start(directory);
                 KubernetesClient client = plane.client()) {
             client.resource(new ConfigMapBuilder()
                             .withNewMetadata()
@@ -47,7 +47,7 @@ class LocalControlPlaneTest {
             assertThat(ready(plane)).isEqualTo("ok");
         }
 
-        try (LocalControlPlane plane = LocalControlPlane.start(folder);
+        try (LocalControlPlane plane = LocalControlPlane.start(directory);
                 KubernetesClient client = plane.client()) {
             assertThat(client.configMaps()
                             .inNamespace("default")

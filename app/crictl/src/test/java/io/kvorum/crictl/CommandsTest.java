@@ -18,15 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** The calls that commands make to the runtime. */
 class CommandsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private FakeRuntime runtime;
     private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
-        runtime = new FakeRuntime(folder);
-        player = new CrictlRunner(folder, runtime.socket);
+        runtime = new FakeRuntime(directory);
+        player = new CrictlRunner(directory, runtime.socket);
     }
 
     @AfterEach
@@ -70,9 +70,9 @@ class CommandsTest {
 
     @Test
     void theLogIsRemovedWithItsContainerUnlessKept() throws Exception {
-        Path kept = Files.writeString(folder.resolve("kept.log"), "x");
-        Path log = Files.writeString(folder.resolve("0.log"), "x");
-        Path rotated = Files.writeString(folder.resolve("0.log.20260101"), "x");
+        Path kept = Files.writeString(directory.resolve("kept.log"), "x");
+        Path log = Files.writeString(directory.resolve("0.log"), "x");
+        Path rotated = Files.writeString(directory.resolve("0.log.20260101"), "x");
         has("one", ContainerState.CONTAINER_EXITED, kept.toString());
         has("two", ContainerState.CONTAINER_EXITED, log.toString());
 
@@ -130,10 +130,10 @@ class CommandsTest {
 
     @Test
     void aPodAndAContainerAreCreatedFromJsonOrYaml() throws Exception {
-        Path pod = Files.writeString(folder.resolve("pod.json"), """
+        Path pod = Files.writeString(directory.resolve("pod.json"), """
                 {"metadata": {"name": "sand", "namespace": "default", "attempt": 1}, "log_directory": "/tmp", "linux": {}}
                 """);
-        Path container = Files.writeString(folder.resolve("c.yaml"), """
+        Path container = Files.writeString(directory.resolve("c.yaml"), """
                 metadata: {name: box}
                 image: {image: busybox}
                 command: [sleep, "9"]
@@ -157,7 +157,7 @@ class CommandsTest {
 
     @Test
     void anErrorInAConfigFileIsReportedWithItsPath() throws Exception {
-        Path pod = Files.writeString(folder.resolve("pod.yaml"), "metadata: {nam: x}");
+        Path pod = Files.writeString(directory.resolve("pod.yaml"), "metadata: {nam: x}");
 
         assertThat(player.run("runp", pod.toString()).err()).contains("pod.yaml.metadata: there is no field \"nam\"");
     }
@@ -172,7 +172,7 @@ class CommandsTest {
 
     @Test
     void theConfigurationFileIsShownAndChanged() throws Exception {
-        Path file = folder.resolve("agent/etc/crictl.yaml");
+        Path file = directory.resolve("agent/etc/crictl.yaml");
         Files.createDirectories(file.getParent());
         Files.writeString(file, "runtime-endpoint: unix://%s\n".formatted(runtime.socket));
         player.without("CONTAINER_RUNTIME_ENDPOINT");

@@ -17,8 +17,8 @@ final class CrictlRunner {
     private final Map<String, String> environment = new TreeMap<>();
     private String input = "";
 
-    CrictlRunner(Path dataFolder, Path socket) {
-        environment.put("K3S_DATA_DIR", dataFolder.toString());
+    CrictlRunner(Path dataDirectory, Path socket) {
+        environment.put("K3S_DATA_DIR", dataDirectory.toString());
         environment.put("CONTAINER_RUNTIME_ENDPOINT", "unix://" + socket);
     }
 

@@ -14,19 +14,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** The embedded etcd, listed as a container. */
 class EtcdContainerTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private FakeRuntime runtime;
     private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
-        Files.createDirectories(folder.resolve("server/db/etcd"));
-        Files.createDirectories(folder.resolve("server/tls/etcd"));
-        Files.writeString(folder.resolve("server/db/etcd/name"), "node-1-0123abcd\n");
-        Files.writeString(folder.resolve("server/tls/etcd/client.key"), "key");
-        runtime = new FakeRuntime(folder);
-        player = new CrictlRunner(folder, runtime.socket);
+        Files.createDirectories(directory.resolve("server/db/etcd"));
+        Files.createDirectories(directory.resolve("server/tls/etcd"));
+        Files.writeString(directory.resolve("server/db/etcd/name"), "node-1-0123abcd\n");
+        Files.writeString(directory.resolve("server/tls/etcd/client.key"), "key");
+        runtime = new FakeRuntime(directory);
+        player = new CrictlRunner(directory, runtime.socket);
     }
 
     @AfterEach
@@ -112,7 +112,7 @@ class EtcdContainerTest {
     @Test
     void itIsListedWhileTheRuntimeIsDown() throws Exception {
         String id = id();
-        CrictlRunner alone = new CrictlRunner(folder, folder.resolve("nowhere.sock"));
+        CrictlRunner alone = new CrictlRunner(directory, directory.resolve("nowhere.sock"));
 
         CrictlRunner.Result result = alone.run("ps", "-aq", "--name", "etcd");
 
@@ -124,7 +124,7 @@ class EtcdContainerTest {
 
     @Test
     void aNodeWithoutEtcdShowsNone() throws Exception {
-        Files.delete(folder.resolve("server/tls/etcd/client.key"));
+        Files.delete(directory.resolve("server/tls/etcd/client.key"));
 
         assertThat(player.out("ps", "-aq")).isEmpty();
     }

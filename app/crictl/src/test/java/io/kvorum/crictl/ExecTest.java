@@ -17,15 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 class ExecTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private FakeRuntime runtime;
     private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
-        runtime = new FakeRuntime(folder);
-        player = new CrictlRunner(folder, runtime.socket);
+        runtime = new FakeRuntime(directory);
+        player = new CrictlRunner(directory, runtime.socket);
     }
 
     @AfterEach

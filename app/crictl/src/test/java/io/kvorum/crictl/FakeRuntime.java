@@ -33,8 +33,8 @@ final class FakeRuntime implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Server server;
 
-    FakeRuntime(Path folder) throws IOException {
-        socket = Files.createTempFile(folder, "cri", ".sock");
+    FakeRuntime(Path directory) throws IOException {
+        socket = Files.createTempFile(directory, "cri", ".sock");
         Files.delete(socket);
         server = NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
                 .channelType(NioServerDomainSocketChannel.class)

@@ -27,15 +27,15 @@ class FormatsTest {
     private static final String POD = "3333333333333333333333333333333333333333333333333333333333333333";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private FakeRuntime runtime;
     private CrictlRunner player;
 
     @BeforeEach
     void fill() throws Exception {
-        runtime = new FakeRuntime(folder);
-        player = new CrictlRunner(folder, runtime.socket);
+        runtime = new FakeRuntime(directory);
+        player = new CrictlRunner(directory, runtime.socket);
         runtime.containers.add(container(JOB, "job", ContainerState.CONTAINER_EXITED, Duration.ofDays(3)));
         runtime.containers.add(container(WEB, "web", ContainerState.CONTAINER_RUNNING, Duration.ofHours(3)));
         runtime.pods.add(PodSandbox.newBuilder()

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** A container's log, as the runtime wrote it. */
 class LogsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private FakeRuntime runtime;
     private CrictlRunner player;
 
     @BeforeEach
     void start() throws Exception {
-        runtime = new FakeRuntime(folder);
-        player = new CrictlRunner(folder, runtime.socket);
-        Files.writeString(folder.resolve("0.log"), "2026-01-01T09:00:00.000000000Z stdout F of before\n");
-        Path log = Files.writeString(folder.resolve("1.log"), """
+        runtime = new FakeRuntime(directory);
+        player = new CrictlRunner(directory, runtime.socket);
+        Files.writeString(directory.resolve("0.log"), "2026-01-01T09:00:00.000000000Z stdout F of before\n");
+        Path log = Files.writeString(directory.resolve("1.log"), """
                 2026-01-01T10:00:00.000000000Z stdout F one
                 2026-01-01T10:00:01.000000000Z stderr F bad
                 2026-01-01T10:00:02.000000000Z stdout P half a

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RestartedRuntimeTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** The second runtime simulates the first one after its restart. */
     @Test
     void aRuntimeThatWasRestartedBetweenTwoCallsIsReachedAgain() throws Exception {
-        try (FakeRuntime before = new FakeRuntime(folder);
-                FakeRuntime after = new FakeRuntime(folder);
-                RuntimeChannel anew = new RuntimeChannel(after.socket);
-                UnixChannel channel = UnixChannel.open(before.socket, anew)) {
+        try (FakeRuntime before = new FakeRuntime(directory);
+                FakeRuntime after = new FakeRuntime(directory);
+                RuntimeChannel again = new RuntimeChannel(after.socket);
+                UnixChannel channel = UnixChannel.open(before.socket, again)) {
             CriClient client = new CriClient(channel, () -> {});
             assertThat(client.version().getRuntimeName()).isEqualTo("containerd");
 

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** A shortened {@code check perf} against a real etcd. */
 class CheckPerfTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aCheckWritesAtItsRateReportsAndCleansUp() throws Exception {
         assumeTrue(RealEtcd.installed(), "no real etcd in /usr/bin to measure");
-        try (RealEtcd etcd = new RealEtcd(folder, 1, false)) {
+        try (RealEtcd etcd = new RealEtcd(directory, 1, false)) {
             SessionRunner ours = new SessionRunner(etcd, false, List.of("--endpoints=" + etcd.endpoints()));
 
             String said = ours.play("check perf --load s --seconds 2 --prefix /perf/ --auto-compact --auto-defrag");
@@ -31,8 +31,8 @@ class CheckPerfTest {
             // On a busy host either result is valid, but the exit code must match it.
             assertThat(said).endsWith(said.contains("\nPASS\n") ? "-> 0" : "-> 1");
             assertThat(ours.play("get /perf/ --prefix --keys-only")).isEqualTo("-> 0");
-            String refused = ours.play("put /perf/mine 1") + ours.play("check perf --prefix /perf/");
-            assertThat(refused).contains("prefix \"/perf/\" has keys");
+            String rejected = ours.play("put /perf/mine 1") + ours.play("check perf --prefix /perf/");
+            assertThat(rejected).contains("prefix \"/perf/\" has keys");
         }
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class GoldenSessionTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void needsRealEtcd() {
@@ -50,7 +50,7 @@ class GoldenSessionTest {
 
     @Test
     void threeMembersMatchUpstream() throws Exception {
-        try (RealEtcd both = new RealEtcd(folder.resolve("both"), 3, false)) {
+        try (RealEtcd both = new RealEtcd(directory.resolve("both"), 3, false)) {
             // one cluster for both: the order of members depends on their ids
             SessionRunner real = new SessionRunner(both, true, always(both, false));
             SessionRunner ours = new SessionRunner(both, false, always(both, false));
@@ -64,8 +64,8 @@ class GoldenSessionTest {
     }
 
     private void compare(String session, int members, boolean tls) throws Exception {
-        try (RealEtcd first = new RealEtcd(folder.resolve("real"), members, tls);
-                RealEtcd second = new RealEtcd(folder.resolve("ours"), members, tls)) {
+        try (RealEtcd first = new RealEtcd(directory.resolve("real"), members, tls);
+                RealEtcd second = new RealEtcd(directory.resolve("ours"), members, tls)) {
             SessionRunner real = new SessionRunner(first, true, always(first, tls));
             SessionRunner ours = new SessionRunner(second, false, always(second, tls));
             loadStreams(always(second, tls));
@@ -96,9 +96,9 @@ class GoldenSessionTest {
     private static List<String> always(RealEtcd etcd, boolean tls) {
         List<String> always = new ArrayList<>(List.of("--endpoints=" + etcd.endpoints()));
         if (tls) {
-            always.add("--cacert=" + etcd.folder().resolve("ca.crt"));
-            always.add("--cert=" + etcd.folder().resolve("client.crt"));
-            always.add("--key=" + etcd.folder().resolve("client.key"));
+            always.add("--cacert=" + etcd.directory().resolve("ca.crt"));
+            always.add("--cert=" + etcd.directory().resolve("client.crt"));
+            always.add("--key=" + etcd.directory().resolve("client.key"));
         }
         return always;
     }

@@ -19,14 +19,14 @@ final class RealEtcd implements AutoCloseable {
     static final Path SERVER = Path.of("/usr/bin/etcd");
     static final Path CLIENT = Path.of("/usr/bin/etcdctl");
 
-    private final Path folder;
+    private final Path directory;
     private final boolean tls;
     private final List<Integer> clientPorts = new ArrayList<>();
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<Process> servers = new ArrayList<>();
 
-    RealEtcd(Path folder, int members, boolean tls) throws Exception {
-        this.folder = Files.createDirectories(folder);
+    RealEtcd(Path directory, int members, boolean tls) throws Exception {
+        this.directory = Files.createDirectories(directory);
         this.tls = tls;
         for (int i = 0; i < members; i++) {
             clientPorts.add(freePort());
@@ -48,8 +48,8 @@ final class RealEtcd implements AutoCloseable {
         return Files.isExecutable(SERVER) && Files.isExecutable(CLIENT);
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     String endpoint(int member) {
@@ -72,14 +72,14 @@ final class RealEtcd implements AutoCloseable {
     }
 
     private void makeCertificates() {
-        var authority = CertificateAuthority.openOrCreate(folder, "ca", "etcd", InstantSource.system());
+        var authority = CertificateAuthority.openOrCreate(directory, "ca", "etcd", InstantSource.system());
         List<String> names = List.of("127.0.0.1", "localhost");
-        new LeafFiles(folder, "server")
+        new LeafFiles(directory, "server")
                 .ensure(
                         authority,
                         LeafProfile.peer("server", names),
                         InstantSource.system().instant());
-        new LeafFiles(folder, "client")
+        new LeafFiles(directory, "client")
                 .ensure(
                         authority,
                         LeafProfile.client("client"),
@@ -97,21 +97,21 @@ final class RealEtcd implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 SERVER.toString(),
                 "--name=m" + member,
-                "--data-dir=" + folder.resolve("m" + member),
+                "--data-dir=" + directory.resolve("m" + member),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=" + String.join(",", cluster)));
         if (tls) {
-            command.add("--cert-file=" + folder.resolve("server.crt"));
-            command.add("--key-file=" + folder.resolve("server.key"));
-            command.add("--trusted-ca-file=" + folder.resolve("ca.crt"));
+            command.add("--cert-file=" + directory.resolve("server.crt"));
+            command.add("--key-file=" + directory.resolve("server.key"));
+            command.add("--trusted-ca-file=" + directory.resolve("ca.crt"));
             command.add("--client-cert-auth");
         }
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("m" + member + ".log").toFile())
+                .redirectOutput(directory.resolve("m" + member + ".log").toFile())
                 .start();
     }
 
@@ -136,9 +136,9 @@ final class RealEtcd implements AutoCloseable {
     private void awaitHealth() throws Exception {
         List<String> command = new ArrayList<>(List.of(CLIENT.toString(), "--endpoints=" + endpoints()));
         if (tls) {
-            command.add("--cacert=" + folder.resolve("ca.crt"));
-            command.add("--cert=" + folder.resolve("client.crt"));
-            command.add("--key=" + folder.resolve("client.key"));
+            command.add("--cacert=" + directory.resolve("ca.crt"));
+            command.add("--cert=" + directory.resolve("client.crt"));
+            command.add("--key=" + directory.resolve("client.key"));
         }
         command.addAll(List.of("endpoint", "health"));
         for (int i = 0; i < 10; i++) {
@@ -150,7 +150,7 @@ final class RealEtcd implements AutoCloseable {
                 return;
             }
         }
-        throw new AssertionError("etcd does not become healthy, see " + folder);
+        throw new AssertionError("etcd does not become healthy, see " + directory);
     }
 
     @Override

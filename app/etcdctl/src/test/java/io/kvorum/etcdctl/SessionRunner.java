@@ -60,8 +60,8 @@ final class SessionRunner {
 
     private String place(String word) {
         String placed = word.equals("''") ? "" : word;
-        placed =
-                placed.replace("$LEASE", lease).replace("$FOLDER", etcd.folder().toString());
+        placed = placed.replace("$LEASE", lease)
+                .replace("$FOLDER", etcd.directory().toString());
         placed = placed.replace("$FIRST", etcd.endpoint(0)).replace("$ALL", etcd.endpoints());
         for (int i = 0; i < ids.size(); i++) {
             placed = placed.replace("$ID" + i, ids.get(i));
@@ -71,7 +71,7 @@ final class SessionRunner {
 
     private String normal(String said) {
         String text = etcd.withoutPorts(said)
-                .replace(etcd.folder().toString(), "FOLDER")
+                .replace(etcd.directory().toString(), "FOLDER")
                 .replaceAll("(?m)^\\{\"level\".*\\n", "")
                 .replaceAll(" ?\\b(?=[0-9a-f]*[a-f])[0-9a-f]{14,16}\\b", "HEX")
                 .replaceAll("\\b[0-9]{16,20}\\b", "NUMBER")
@@ -93,8 +93,8 @@ final class SessionRunner {
     private String playReal(List<String> arguments, String input, boolean endless) throws Exception {
         List<String> command = new ArrayList<>(List.of(RealEtcd.CLIENT.toString()));
         command.addAll(arguments);
-        Path said = Files.createTempFile(etcd.folder(), "said", ".txt");
-        Path given = Files.writeString(Files.createTempFile(etcd.folder(), "given", ".txt"), input);
+        Path said = Files.createTempFile(etcd.directory(), "said", ".txt");
+        Path given = Files.writeString(Files.createTempFile(etcd.directory(), "given", ".txt"), input);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(given.toFile())

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Saving and inspecting snapshots of a real etcd. */
 class SnapshotCommandsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -31,8 +31,8 @@ class SnapshotCommandsTest {
 
     @Test
     void aSavedSnapshotIsCompleteAndPrivateAndItsStatusMatchesUpstream() throws Exception {
-        Path file = folder.resolve("saved.db");
-        try (RealEtcd etcd = new RealEtcd(folder.resolve("etcd"), 1, false)) {
+        Path file = directory.resolve("saved.db");
+        try (RealEtcd etcd = new RealEtcd(directory.resolve("etcd"), 1, false)) {
             for (int i = 0; i < 20; i++) {
                 assertThat(run("--endpoints", etcd.endpoint(0), "put", "key-" + i, "x".repeat(i * 500)))
                         .isZero();
@@ -46,7 +46,7 @@ class SnapshotCommandsTest {
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        try (var left = Files.list(folder)) {
+        try (var left = Files.list(directory)) {
             assertThat(left).noneMatch(each -> each.toString().endsWith(".part"));
         }
         for (String format : List.of("simple", "table", "json", "fields")) {
@@ -66,7 +66,7 @@ class SnapshotCommandsTest {
 
     @Test
     void aFailedSaveKeepsThePreviousSnapshot() throws Exception {
-        Path file = Files.writeString(folder.resolve("saved.db"), "an older one");
+        Path file = Files.writeString(directory.resolve("saved.db"), "an older one");
         assertThat(run("--endpoints", "127.0.0.1:1", "--command-timeout", "200ms", "snapshot", "save", file.toString()))
                 .isEqualTo(1);
         assertThat(err.toString(UTF_8)).contains("could not fetch the snapshot");

@@ -31,7 +31,7 @@ final class AdminKubeconfigFile {
             throw new OperatorError("cannot write the admin kubeconfig: %s is a directory".formatted(place.file()));
         }
         try {
-            makeFolder(place.file());
+            makeDirectory(place.file());
             String mode = place.mode() == null ? presentMode(place.file()) : place.mode();
             AtomicFile.write(place.file(), text(serverCaPem, admin, port), mode);
         } catch (UncheckedIOException e) {
@@ -52,16 +52,16 @@ final class AdminKubeconfigFile {
     }
 
     /** The directory is not secret, and users who may read the file must be able to traverse it. */
-    private static void makeFolder(Path file) {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null || Files.isDirectory(folder)) {
+    private static void makeDirectory(Path file) {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || Files.isDirectory(directory)) {
             return;
         }
         try {
             Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create " + folder, e);
+            throw new UncheckedIOException("cannot create " + directory, e);
         }
     }
 

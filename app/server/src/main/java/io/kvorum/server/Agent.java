@@ -102,7 +102,7 @@ public final class Agent implements AutoCloseable {
                 config.node().name(),
                 List.of(config.node().address()),
                 config.server(),
-                config.agentFolder(),
+                config.agentDirectory(),
                 PASSWORD_FILE);
         PodNetwork lastNetwork = NodeBootstrap.lastSettings(node)
                 .map(last -> KubeletStartup.podNetwork(last.flannelBackend()))
@@ -124,7 +124,7 @@ public final class Agent implements AutoCloseable {
         NodeRuntime runtime = network == lastNetwork
                 ? begun
                 : parts.started("container runtime with the cluster's pod network", begun.restartedIn(network));
-        AgentKubeconfigs.write(config.agentFolder(), servers);
+        AgentKubeconfigs.write(config.agentDirectory(), servers);
         logProgress("joined the cluster");
 
         var clients = new KubeletStartup.Clients(
@@ -214,7 +214,7 @@ public final class Agent implements AutoCloseable {
                 config.dataDir(),
                 config.node(),
                 KubeletStartup.network(
-                                ResolvConfFiles.of(config.node().resolvConf(), config.agentFolder()),
+                                ResolvConfFiles.of(config.node().resolvConf(), config.agentDirectory()),
                                 settings.clusterDns(),
                                 settings.clusterDomain(),
                                 settings.clusterCidr(),

@@ -144,13 +144,13 @@ public final class Server implements AutoCloseable {
     private void startParts() throws InterruptedException {
         C2CompilerPriority.giveWay();
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
-        var storageVersion = new StorageVersion(config.serverFolder());
+        var storageVersion = new StorageVersion(config.serverDirectory());
         storageVersion.rejectNewer();
-        RestoreDirectories folders = completeInterruptedChanges();
+        RestoreDirectories directories = completeInterruptedChanges();
         boolean isUpgrade =
                 !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
         if (meanwhile == null) {
-            ServerPorts.refuseTaken(config.listener());
+            ServerPorts.rejectTaken(config.listener());
         }
         ServerStore store = SelectedDatastore.of(config.datastoreSettings())
                 .<ServerStore>map(datastore -> new ExternalDatastore(config, datastore, parts, clock))
@@ -185,7 +185,7 @@ public final class Server implements AutoCloseable {
         serving.snapshots().start();
         startAddons(files.certificates(), serving);
         serveMetrics(files.certificates(), serving.api());
-        folders.allowReset();
+        directories.allowReset();
         // Closed first, so that leadership and the virtual IP move before the other components stop.
         parts.started("lead", store::handOverLeadership);
         logProgress("the server is ready");
@@ -199,7 +199,7 @@ public final class Server implements AutoCloseable {
         Store store = serverStore().store();
         ServerCertificates certificates = files.certificates();
         started(membership);
-        var token = new TokenRotation(config.serverFolder(), store, membership::otherServers, files.token());
+        var token = new TokenRotation(config.serverDirectory(), store, membership::otherServers, files.token());
         SecretsEncryption secrets = started(SecretsEncryption.start(
                 files.secretsKeys(),
                 store,
@@ -290,7 +290,7 @@ public final class Server implements AutoCloseable {
         // a manifest with this name installs a replacement for the Helm controller
         disabled.remove(HelmChartController.NAME);
         started(new Addons(
-                        config.serverFolder().resolve("manifests"),
+                        config.serverDirectory().resolve("manifests"),
                         disabled,
                         new HelmControllerStartup(config).definitions(),
                         new ClusterApi(serving.api(), certificates.supervisor()),
@@ -305,10 +305,10 @@ public final class Server implements AutoCloseable {
 
     /** Completes an interrupted restore or CA rotation. */
     private RestoreDirectories completeInterruptedChanges() {
-        var folders = new RestoreDirectories(config.serverFolder(), config.agentFolder());
-        folders.finish(clock.instant());
-        StagedCaRotation.takeOver(config.serverFolder(), config.agentFolder(), clock.instant());
-        return folders;
+        var directories = new RestoreDirectories(config.serverDirectory(), config.agentDirectory());
+        directories.finish(clock.instant());
+        StagedCaRotation.takeOver(config.serverDirectory(), config.agentDirectory(), clock.instant());
+        return directories;
     }
 
     /** The runtime starts in parallel with the other components. */
@@ -384,15 +384,15 @@ public final class Server implements AutoCloseable {
     private Kubelet startAgent(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
             throws InterruptedException {
         ApiServer api = serving.api();
-        Path folder = config.agentFolder();
+        Path directory = config.agentDirectory();
         String name = config.node().name();
         var clients = new KubeletStartup.Clients(
                 parts.started(
                         "kubelet client",
-                        client("kubelet", api, certificates.live(certificates.kubelet(name, folder)))),
+                        client("kubelet", api, certificates.live(certificates.kubelet(name, directory)))),
                 parts.started(
                         "service proxy client",
-                        client("kube-proxy", api, certificates.live(certificates.kubeProxy(folder)))));
+                        client("kube-proxy", api, certificates.live(certificates.kubeProxy(directory)))));
         KubernetesClient supervisor = parts.started(
                 "supervisor's client", client("k3s-supervisor", api, certificates.live(certificates.supervisor())));
         parts.started(
@@ -408,7 +408,7 @@ public final class Server implements AutoCloseable {
         if (config.cluster().sharesImages()) {
             new RegistryMirrorStartup(
                             KubeletStartup.listener(config, certificates),
-                            certificates.live(certificates.kubelet(name, folder)),
+                            certificates.live(certificates.kubelet(name, directory)),
                             certificates.serverAuthorities(),
                             agent)
                     .start(parts, runtime);
@@ -441,7 +441,7 @@ public final class Server implements AutoCloseable {
     private boolean whileStoreServes(Duration limit, Waiting waiting) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         while (!waiting.isOver(STORE_CHECK)) {
-            serverStore().refuseStopped();
+            serverStore().rejectStopped();
             if (stopAsked != null && stopAsked.getCount() == 0) {
                 throw new OperatorError("received a stop request during startup");
             }
@@ -467,7 +467,7 @@ public final class Server implements AutoCloseable {
      */
     public void awaitStop(CountDownLatch asked) throws InterruptedException {
         while (!asked.await(STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
-            serverStore().refuseStopped();
+            serverStore().rejectStopped();
             if (serverStore().isToChange()) {
                 restart(asked);
             }
@@ -477,7 +477,7 @@ public final class Server implements AutoCloseable {
     /** Restarts all components within this process. Containers keep running. */
     private void restart(CountDownLatch asked) {
         LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
-        Objects.requireNonNull(listener).refuseNew();
+        Objects.requireNonNull(listener).rejectNew();
         meanwhile = UnavailableApi.open(config);
         parts.close();
         parts = new ShutdownStack();
@@ -504,7 +504,7 @@ public final class Server implements AutoCloseable {
     @Override
     public void close() {
         if (listener != null) {
-            listener.refuseNew();
+            listener.rejectNew();
         }
         endMeanwhile();
         parts.close();

@@ -37,7 +37,7 @@ record SupervisorFactory(ServerConfig config, ServerCertificates certificates, I
                 parts.stream().flatMap(part -> part.routes().stream()).toList();
         return new Supervisor(
                 new SupervisorParts(
-                        config.serverFolder(),
+                        config.serverDirectory(),
                         certificates,
                         tokens(password),
                         new ClusterApi(api, certificates.supervisor()),

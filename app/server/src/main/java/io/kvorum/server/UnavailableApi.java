@@ -29,10 +29,10 @@ final class UnavailableApi implements Endpoint {
      * @throws io.kvorum.http.BindFailed if the port is in use
      */
     static HttpsServer open(ServerConfig config) {
-        Path folder = config.serverFolder().resolve("tls");
+        Path directory = config.serverDirectory().resolve("tls");
         var identity = new Identity(
-                Pem.privateKey(folder.resolve("serving-kube-apiserver.key")),
-                Pem.certificates(folder.resolve("serving-kube-apiserver.crt")));
+                Pem.privateKey(directory.resolve("serving-kube-apiserver.key")),
+                Pem.certificates(directory.resolve("serving-kube-apiserver.crt")));
         var server = new HttpsServer(
                 HttpConfig.listeningOn(ServerPorts.listen(config.listener())),
                 new Tls(

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class AdminKubeconfigFileTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private String modeAfterWriting(@Nullable String asked) throws Exception {
-        var certificates = ServerCertificates.open(folder.resolve("tls"), InstantSource.system());
-        Path file = folder.resolve("etc/k3s.yaml");
+        var certificates = ServerCertificates.open(directory.resolve("tls"), InstantSource.system());
+        Path file = directory.resolve("etc/k3s.yaml");
         AdminKubeconfigFile.write(
                 new AdminKubeconfig(file, asked, null), certificates.serverCaPem(), certificates.admin(), 6443);
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));

@@ -46,7 +46,7 @@ class NodeTunnelTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final NodeTunnels ofServer = new NodeTunnels(new Random(1));
     private ServerCertificates certificates;
@@ -55,7 +55,7 @@ class NodeTunnelTest {
 
     @BeforeEach
     void start() throws IOException {
-        certificates = ServerCertificates.open(folder.resolve("tls"), InstantSource.system());
+        certificates = ServerCertificates.open(directory.resolve("tls"), InstantSource.system());
         var keys = new ReloadableKeyManager(certificates.apiServing(
                 new ServerCertificates.Names("h1", List.of("kubernetes.default"), List.of(), "kvorum://member/1")));
         listener = new HttpsServer(
@@ -78,7 +78,7 @@ class NodeTunnelTest {
     private Supervisor supervisor() {
         return new Supervisor(
                 new SupervisorParts(
-                        folder,
+                        directory,
                         certificates,
                         new JoinTokens(() -> "secret", () -> "agents"),
                         new ClusterApi(

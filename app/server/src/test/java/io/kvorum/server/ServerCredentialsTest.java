@@ -23,60 +23,60 @@ class ServerCredentialsTest {
     private static final String CA = "-----BEGIN CERTIFICATE-----\n";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void tokenSurvivesARestartAndPinsTheCa() throws IOException {
-        ServerToken first = TokenFiles.ensure(folder, null, CA);
-        ServerToken second = TokenFiles.ensure(folder, null, CA);
+        ServerToken first = TokenFiles.ensure(directory, null, CA);
+        ServerToken second = TokenFiles.ensure(directory, null, CA);
 
         assertThat(second).isEqualTo(first);
         assertThat(first.caHash()).isEqualTo(ServerToken.hash(CA));
-        assertThat(Files.readString(folder.resolve("node-token"))).isEqualTo(first.secureForm() + "\n");
+        assertThat(Files.readString(directory.resolve("node-token"))).isEqualTo(first.secureForm() + "\n");
     }
 
     @Test
     void differentTokenIsRejected() {
-        TokenFiles.ensure(folder, "one", CA);
+        TokenFiles.ensure(directory, "one", CA);
 
-        assertThatThrownBy(() -> TokenFiles.ensure(folder, "two", CA))
+        assertThatThrownBy(() -> TokenFiles.ensure(directory, "two", CA))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("a different token");
-        assertThat(TokenFiles.ensure(folder, "one", CA).hasPassword("one")).isTrue();
+        assertThat(TokenFiles.ensure(directory, "one", CA).hasPassword("one")).isTrue();
     }
 
     @Test
     void emptyTokenFileAfterAPowerLossGetsTheConfiguredToken() throws IOException {
-        TokenFiles.ensure(folder, "one", CA);
-        Files.writeString(folder.resolve("token"), "");
+        TokenFiles.ensure(directory, "one", CA);
+        Files.writeString(directory.resolve("token"), "");
 
-        assertThatThrownBy(() -> TokenFiles.ensure(folder, null, CA))
+        assertThatThrownBy(() -> TokenFiles.ensure(directory, null, CA))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("is empty; write the cluster's token into it");
-        assertThat(TokenFiles.ensure(folder, "one", CA).password()).isEqualTo("one");
+        assertThat(TokenFiles.ensure(directory, "one", CA).password()).isEqualTo("one");
     }
 
     @Test
     void agentTokenFileLinksToTheServerTokenUnlessAgentsHaveTheirOwn() throws IOException {
-        ServerToken token = TokenFiles.ensure(folder, "one", CA);
-        TokenFiles.showForAgents(folder, null, token);
-        assertThat(folder.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
+        ServerToken token = TokenFiles.ensure(directory, "one", CA);
+        TokenFiles.showForAgents(directory, null, token);
+        assertThat(directory.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
 
-        TokenFiles.showForAgents(folder, "of-agents", token);
-        assertThat(Files.readString(folder.resolve("agent-token")))
+        TokenFiles.showForAgents(directory, "of-agents", token);
+        assertThat(Files.readString(directory.resolve("agent-token")))
                 .isEqualTo("K10%s::node:of-agents\n".formatted(token.caHash()));
-        assertThat(folder.resolve("token")).hasContent(token.secureForm());
+        assertThat(directory.resolve("token")).hasContent(token.secureForm());
 
-        TokenFiles.showForAgents(folder, null, token);
-        assertThat(folder.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
+        TokenFiles.showForAgents(directory, null, token);
+        assertThat(directory.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
     }
 
     @Test
     void tokenFileReadableByOthersIsRejected() throws IOException {
-        TokenFiles.ensure(folder, null, CA);
-        Files.setPosixFilePermissions(folder.resolve("token"), PosixFilePermissions.fromString("rw-r--r--"));
+        TokenFiles.ensure(directory, null, CA);
+        Files.setPosixFilePermissions(directory.resolve("token"), PosixFilePermissions.fromString("rw-r--r--"));
 
-        assertThatThrownBy(() -> TokenFiles.ensure(folder, null, CA))
+        assertThatThrownBy(() -> TokenFiles.ensure(directory, null, CA))
                 .isInstanceOf(PkiException.class)
                 .hasMessageContaining("chmod 600");
     }
@@ -84,9 +84,9 @@ class ServerCredentialsTest {
     @Test
     void kubeconfigHasTheConfiguredModeAndReplacesTheOldFile() throws IOException {
         ServerCertificates certificates =
-                ServerCertificates.open(folder.resolve("tls"), InstantSource.fixed(Instant.EPOCH));
-        Path file = folder.resolve("etc/k3s.yaml");
-        Files.createDirectories(folder.resolve("etc"));
+                ServerCertificates.open(directory.resolve("tls"), InstantSource.fixed(Instant.EPOCH));
+        Path file = directory.resolve("etc/k3s.yaml");
+        Files.createDirectories(directory.resolve("etc"));
         Files.writeString(file, "damaged: [");
 
         AdminKubeconfigFile.write(
@@ -99,10 +99,10 @@ class ServerCredentialsTest {
 
     @Test
     void secondProcessCannotLockTheDataDirectory() throws IOException {
-        try (DataDirectoryLock _ = DataDirectoryLock.take(folder)) {
-            assertThatThrownBy(() -> DataDirectoryLock.take(folder))
+        try (DataDirectoryLock _ = DataDirectoryLock.take(directory)) {
+            assertThatThrownBy(() -> DataDirectoryLock.take(directory))
                     .isInstanceOfAny(OperatorError.class, java.nio.channels.OverlappingFileLockException.class);
         }
-        DataDirectoryLock.take(folder).close();
+        DataDirectoryLock.take(directory).close();
     }
 }

@@ -27,7 +27,7 @@ public final class AtomicFile {
      */
     public static void write(Path file, String text, String mode) {
         try {
-            Directories.createPrivate(folderOf(file));
+            Directories.createPrivate(directoryOf(file));
             Path fresh = file.resolveSibling(file.getFileName() + ".new");
             Files.deleteIfExists(fresh);
             var permissions = PosixFilePermissions.fromString(mode);
@@ -49,14 +49,14 @@ public final class AtomicFile {
     public static void publish(Path finished, Path file) throws IOException {
         Directories.sync(finished);
         Files.move(finished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Directories.sync(folderOf(file));
+        Directories.sync(directoryOf(file));
     }
 
-    private static Path folderOf(Path file) throws IOException {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null) {
+    private static Path directoryOf(Path file) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null) {
             throw new IOException(file + " is not a file");
         }
-        return folder;
+        return directory;
     }
 }

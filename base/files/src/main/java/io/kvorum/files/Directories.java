@@ -16,10 +16,10 @@ public final class Directories {
     private Directories() {}
 
     /** Creates the directory and its parents with owner-only permissions. */
-    public static void createPrivate(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    public static void createPrivate(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
             Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
     }
 
@@ -34,8 +34,8 @@ public final class Directories {
     }
 
     /** Syncs the directory recursively. */
-    public static void syncAll(Path folder) throws IOException {
-        try (Stream<Path> found = Files.walk(folder)) {
+    public static void syncAll(Path directory) throws IOException {
+        try (Stream<Path> found = Files.walk(directory)) {
             for (Path each : found.filter(path -> Files.isRegularFile(path) || Files.isDirectory(path))
                     .toList()) {
                 sync(each);
@@ -43,15 +43,15 @@ public final class Directories {
         }
     }
 
-    public static boolean isEmpty(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    public static boolean isEmpty(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.findAny().isEmpty();
         }
     }
 
     /** Returns the sorted entries of a directory; empty if it does not exist. */
-    public static List<String> names(Path folder) throws IOException {
-        try (Stream<Path> found = Files.list(folder)) {
+    public static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> found = Files.list(directory)) {
             return found.map(each -> each.getFileName().toString()).sorted().toList();
         } catch (NoSuchFileException | NotDirectoryException none) {
             return List.of();

@@ -52,28 +52,30 @@ final class TreeDeletion {
         return Path.of(name + ".deep-" + count);
     }
 
-    private void delete(SecureDirectoryStream<Path> folder, Path child, int depth) throws IOException {
+    private void delete(SecureDirectoryStream<Path> directory, Path child, int depth) throws IOException {
         try {
-            if (!isFolder(folder, child)) {
-                folder.deleteFile(child);
+            if (!isDirectory(directory, child)) {
+                directory.deleteFile(child);
             } else if (depth == DEEPEST) {
-                folder.move(child, top, movedName(moved));
+                directory.move(child, top, movedName(moved));
                 moved++;
             } else {
-                try (SecureDirectoryStream<Path> below = folder.newDirectoryStream(child, LinkOption.NOFOLLOW_LINKS)) {
+                try (SecureDirectoryStream<Path> below =
+                        directory.newDirectoryStream(child, LinkOption.NOFOLLOW_LINKS)) {
                     for (Path each : below) {
                         delete(below, each.getFileName(), depth + 1);
                     }
                 }
-                folder.deleteDirectory(child);
+                directory.deleteDirectory(child);
             }
         } catch (NoSuchFileException gone) {
             // Already deleted concurrently.
         }
     }
 
-    private static boolean isFolder(SecureDirectoryStream<Path> folder, Path child) throws IOException {
-        return folder.getFileAttributeView(child, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+    private static boolean isDirectory(SecureDirectoryStream<Path> directory, Path child) throws IOException {
+        return directory
+                .getFileAttributeView(child, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .readAttributes()
                 .isDirectory();
     }

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AtomicFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void replacesTheFileAndLeavesNoTemporaryFile() throws IOException {
-        Path file = folder.resolve("deep/down/token");
+        Path file = directory.resolve("deep/down/token");
         AtomicFile.write(file, "a longer text", "rw-r--r--");
 
         AtomicFile.write(file, "short", "rw-------");
@@ -30,21 +30,21 @@ class AtomicFileTest {
 
     @Test
     void leftoverTemporaryFileDoesNotBlockAWrite() throws IOException {
-        Files.writeString(folder.resolve("token.new"), "half a te");
+        Files.writeString(directory.resolve("token.new"), "half a te");
 
-        AtomicFile.write(folder.resolve("token"), "whole", "rw-------");
+        AtomicFile.write(directory.resolve("token"), "whole", "rw-------");
 
-        assertThat(folder.resolve("token")).hasContent("whole");
-        assertThat(folder.resolve("token.new")).doesNotExist();
+        assertThat(directory.resolve("token")).hasContent("whole");
+        assertThat(directory.resolve("token.new")).doesNotExist();
     }
 
     @Test
     void failedWriteKeepsTheOldContent() throws IOException {
-        Path occupied = Files.createDirectories(folder.resolve("token/of-somebody"));
+        Path occupied = Files.createDirectories(directory.resolve("token/of-somebody"));
 
-        assertThatThrownBy(() -> AtomicFile.write(folder.resolve("token"), "text", "rw-------"))
+        assertThatThrownBy(() -> AtomicFile.write(directory.resolve("token"), "text", "rw-------"))
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("cannot write " + folder.resolve("token"));
+                .hasMessageContaining("cannot write " + directory.resolve("token"));
 
         assertThat(occupied).isDirectory();
     }

@@ -10,15 +10,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DirectoriesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void pathThatIsNotADirectoryHasNoEntries() throws IOException {
-        Path file = Files.createFile(folder.resolve("b"));
-        Files.createDirectory(folder.resolve("a"));
+        Path file = Files.createFile(directory.resolve("b"));
+        Files.createDirectory(directory.resolve("a"));
 
-        assertThat(Directories.names(folder)).containsExactly("a", "b");
+        assertThat(Directories.names(directory)).containsExactly("a", "b");
         assertThat(Directories.names(file)).isEmpty();
-        assertThat(Directories.names(folder.resolve("c"))).isEmpty();
+        assertThat(Directories.names(directory.resolve("c"))).isEmpty();
     }
 }

@@ -28,8 +28,8 @@ public final class HttpsServer implements AutoCloseable {
     }
 
     /** Stops accepting connections, so that new ones are refused immediately. Open connections continue. */
-    public void refuseNew() {
-        door.refuseNew();
+    public void rejectNew() {
+        door.rejectNew();
     }
 
     /**

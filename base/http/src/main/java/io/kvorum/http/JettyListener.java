@@ -78,7 +78,7 @@ final class JettyListener {
                 .toList();
     }
 
-    void refuseNew() {
+    void rejectNew() {
         closeConnectors();
     }
 

@@ -247,8 +247,8 @@ class HttpsServerTest {
     @Test
     void bindErrorNamesThePortInUse() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            HttpsServer refused = server(HttpConfig.listeningOn(loopback(other.getLocalPort())), exchange -> {});
-            assertThatThrownBy(refused::start)
+            HttpsServer rejected = server(HttpConfig.listeningOn(loopback(other.getLocalPort())), exchange -> {});
+            assertThatThrownBy(rejected::start)
                     .isInstanceOf(BindFailed.class)
                     .hasMessageContaining(
                             "port %d is in use by another process (address 127.0.0.1)", other.getLocalPort());
@@ -278,7 +278,7 @@ class HttpsServerTest {
         try (SSLSocket inside = connect()) {
             ask(inside);
 
-            closing.refuseNew();
+            closing.rejectNew();
 
             ask(inside);
             assertThatThrownBy(() -> new Socket("127.0.0.1", port)).isInstanceOf(ConnectException.class);

@@ -50,9 +50,9 @@ public final class CertificateAuthority {
     }
 
     /** Reads the CA from {@code <name>.crt} and {@code <name>.key}, or creates it there with K3s's naming. */
-    public static CertificateAuthority openOrCreate(Path folder, String file, String label, InstantSource clock) {
-        Path certificateFile = folder.resolve(file + ".crt");
-        Path keyFile = folder.resolve(file + ".key");
+    public static CertificateAuthority openOrCreate(Path directory, String file, String label, InstantSource clock) {
+        Path certificateFile = directory.resolve(file + ".crt");
+        Path keyFile = directory.resolve(file + ".key");
         if (Files.exists(keyFile) != Files.exists(certificateFile)) {
             throw new PkiException(
                     certificateFile,

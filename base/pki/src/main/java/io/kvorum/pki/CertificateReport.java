@@ -21,11 +21,11 @@ public final class CertificateReport {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
-    private final Path dataFolder;
+    private final Path dataDirectory;
 
-    /** @param dataFolder such as {@code /var/lib/rancher/k3s} */
-    public CertificateReport(Path dataFolder) {
-        this.dataFolder = dataFolder;
+    /** @param dataDirectory such as {@code /var/lib/rancher/k3s} */
+    public CertificateReport(Path dataDirectory) {
+        this.dataDirectory = dataDirectory;
     }
 
     /** The validity status of a certificate. */
@@ -39,12 +39,12 @@ public final class CertificateReport {
     /**
      * One certificate in a file.
      *
-     * @param folder the directory of the file
+     * @param directory the directory of the file
      * @param file the name without the directory
      * @param usages a subset of CertSign, ServerAuth and ClientAuth
      */
     public record Line(
-            Path folder,
+            Path directory,
             String file,
             String subject,
             List<String> usages,
@@ -99,7 +99,7 @@ public final class CertificateReport {
 
     /** Returns the existing certificate files of these services. Each has a key file of the same name. */
     public List<Path> present(List<String> services) {
-        Map<String, List<Path>> files = filesOf(dataFolder);
+        Map<String, List<Path>> files = filesOf(dataDirectory);
         List<Path> found = new ArrayList<>();
         for (String service : services.isEmpty() ? List.copyOf(files.keySet()) : services) {
             List<Path> names = files.get(service);

@@ -40,7 +40,7 @@ public final class EncryptedEnvelope {
     private static final int COST_BITS = 16;
 
     /** Prevents an untrusted envelope from exhausting memory. */
-    private static final int MOST_COST_BITS = 20;
+    private static final int MAX_COST_BITS = 20;
 
     private static final int BLOCK = 8;
     private static final OAEPParameterSpec OAEP =
@@ -123,7 +123,7 @@ public final class EncryptedEnvelope {
             case EnvelopeKey.Passphrase passphrase
             when by.equals("scrypt") -> {
                 int cost = head.path("cost").asInt(0);
-                yield cost < 1 || cost > MOST_COST_BITS
+                yield cost < 1 || cost > MAX_COST_BITS
                         ? Optional.empty()
                         : Optional.of(stretched(passphrase, bytes(head, "salt"), cost));
             }

@@ -47,7 +47,7 @@ public enum KubernetesSigner {
      *
      * @param usages as in {@code spec.usages}
      */
-    public Optional<String> refusal(CertificateRequest request, Collection<String> usages) {
+    public Optional<String> rejection(CertificateRequest request, Collection<String> usages) {
         return switch (this) {
             case API_CLIENT -> wrongUsages(usages);
             case KUBELET_CLIENT ->

@@ -23,14 +23,14 @@ public final class LeafFiles {
     /** K3s renews leaves that have fewer than 120 days left. */
     private static final Duration RENEW_BEFORE_END = Duration.ofDays(120);
     /** A certificate whose validity starts this far in the future was issued with a wrong clock. */
-    private static final Duration MOST_AHEAD = Duration.ofDays(1);
+    private static final Duration MAX_AHEAD = Duration.ofDays(1);
 
     private final Path certificateFile;
     private final Path keyFile;
 
-    public LeafFiles(Path folder, String name) {
-        this.certificateFile = folder.resolve(name + ".crt");
-        this.keyFile = folder.resolve(name + ".key");
+    public LeafFiles(Path directory, String name) {
+        this.certificateFile = directory.resolve(name + ".crt");
+        this.keyFile = directory.resolve(name + ".key");
     }
 
     public Path certificateFile() {
@@ -65,7 +65,7 @@ public final class LeafFiles {
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {
             return Optional.empty();
         }
-        SecretFile.refuseIfReadableByOthers(keyFile);
+        SecretFile.rejectIfReadableByOthers(keyFile);
         try {
             KeyPair keys = Pem.ownKeyPair(keyFile);
             List<X509Certificate> chain = Pem.certificates(certificateFile);
@@ -96,7 +96,7 @@ public final class LeafFiles {
 
     private static boolean isInSeason(X509Certificate leaf, Instant now) {
         return now.plus(RENEW_BEFORE_END).isBefore(leaf.getNotAfter().toInstant())
-                && now.plus(MOST_AHEAD).isAfter(leaf.getNotBefore().toInstant());
+                && now.plus(MAX_AHEAD).isAfter(leaf.getNotBefore().toInstant());
     }
 
     private static Set<String> alternativeNames(X509Certificate leaf) {

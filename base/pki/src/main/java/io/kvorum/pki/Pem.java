@@ -137,7 +137,7 @@ public final class Pem {
     /** Returns all key pairs, at least one, in a private key file, which only its owner may be able to read. */
     public static List<KeyPair> keyPairs(Path file) {
         if (Files.exists(file)) {
-            SecretFile.refuseIfReadableByOthers(file);
+            SecretFile.rejectIfReadableByOthers(file);
         }
         List<KeyPair> pairs;
         try {
@@ -201,7 +201,7 @@ public final class Pem {
     /** Reads a private key of any type from a file, which only its owner may be able to read. */
     public static PrivateKey privateKey(Path file) {
         if (Files.exists(file)) {
-            SecretFile.refuseIfReadableByOthers(file);
+            SecretFile.rejectIfReadableByOthers(file);
         }
         try (var parser = new PEMParser(new StringReader(read(file)))) {
             return switch (parser.readObject()) {

@@ -11,7 +11,7 @@ public final class SecretFile {
     private SecretFile() {}
 
     /** @throws PkiException if users other than the owner can read the file */
-    public static void refuseIfReadableByOthers(Path file) {
+    public static void rejectIfReadableByOthers(Path file) {
         try {
             String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
             if (!mode.endsWith("------")) {

@@ -33,7 +33,7 @@ public final class ServerCertificates {
         }
     }
 
-    private final Path folder;
+    private final Path directory;
     private final CertificateAuthority clientCa;
     private final CertificateAuthority serverCa;
     private final CertificateAuthority requestHeaderCa;
@@ -44,29 +44,29 @@ public final class ServerCertificates {
 
     private final CertificatesInUse leaves;
 
-    private ServerCertificates(Path folder, InstantSource clock) {
-        this.folder = folder;
+    private ServerCertificates(Path directory, InstantSource clock) {
+        this.directory = directory;
         this.leaves = new CertificatesInUse(clock);
-        this.serviceAccountKeys = serviceAccountKeys(folder.resolve("service.key"));
-        this.clientCa = CertificateAuthority.openOrCreate(folder, "client-ca", "k3s-client-ca", clock);
-        this.serverCa = CertificateAuthority.openOrCreate(folder, "server-ca", "k3s-server-ca", clock);
+        this.serviceAccountKeys = serviceAccountKeys(directory.resolve("service.key"));
+        this.clientCa = CertificateAuthority.openOrCreate(directory, "client-ca", "k3s-client-ca", clock);
+        this.serverCa = CertificateAuthority.openOrCreate(directory, "server-ca", "k3s-server-ca", clock);
         this.requestHeaderCa =
-                CertificateAuthority.openOrCreate(folder, "request-header-ca", "k3s-request-header-ca", clock);
-        Path etcd = folder.resolve("etcd");
+                CertificateAuthority.openOrCreate(directory, "request-header-ca", "k3s-request-header-ca", clock);
+        Path etcd = directory.resolve("etcd");
         this.etcdServerCa = CertificateAuthority.openOrCreate(etcd, "server-ca", "etcd-server-ca", clock);
         this.etcdPeerCa = CertificateAuthority.openOrCreate(etcd, "peer-ca", "etcd-peer-ca", clock);
     }
 
-    /** @param folder {@code <data-dir>/server/tls} */
-    public static ServerCertificates open(Path folder, InstantSource clock) {
-        ServerCertificates all = begin(folder, clock);
+    /** @param directory {@code <data-dir>/server/tls} */
+    public static ServerCertificates open(Path directory, InstantSource clock) {
+        ServerCertificates all = begin(directory, clock);
         all.awaitServiceAccountKeys();
         return all;
     }
 
     /** Like {@link #open}, but {@code service.key} may still be being generated; methods that need it block. */
-    public static ServerCertificates begin(Path folder, InstantSource clock) {
-        return new ServerCertificates(folder, clock);
+    public static ServerCertificates begin(Path directory, InstantSource clock) {
+        return new ServerCertificates(directory, clock);
     }
 
     /** Blocks until {@code service.key} exists. */
@@ -141,7 +141,7 @@ public final class ServerCertificates {
 
     /** The PEM file of the server CA, whose hash is in every token. */
     public String serverCaPem() {
-        return Pem.read(folder.resolve("server-ca.crt"));
+        return Pem.read(directory.resolve("server-ca.crt"));
     }
 
     public Identity admin() {
@@ -168,32 +168,34 @@ public final class ServerCertificates {
     /** Returns the front-proxy client certificate, with which aggregated API servers trust the forwarded user. */
     public Identity authProxy() {
         return leaves.ensure(
-                new LeafFiles(folder, "client-auth-proxy"), requestHeaderCa, LeafProfile.client("system:auth-proxy"));
+                new LeafFiles(directory, "client-auth-proxy"),
+                requestHeaderCa,
+                LeafProfile.client("system:auth-proxy"));
     }
 
-    public Identity kubelet(String nodeName, Path agentFolder) {
+    public Identity kubelet(String nodeName, Path agentDirectory) {
         return leaves.ensure(
-                new LeafFiles(agentFolder, "client-kubelet"),
+                new LeafFiles(agentDirectory, "client-kubelet"),
                 clientCa,
                 LeafProfile.client("system:node:" + nodeName, "system:nodes"));
     }
 
-    public Identity kubeProxy(Path agentFolder) {
+    public Identity kubeProxy(Path agentDirectory) {
         return leaves.ensure(
-                new LeafFiles(agentFolder, "client-kube-proxy"), clientCa, LeafProfile.client("system:kube-proxy"));
+                new LeafFiles(agentDirectory, "client-kube-proxy"), clientCa, LeafProfile.client("system:kube-proxy"));
     }
 
-    public Identity kubeletServing(String nodeName, List<String> addresses, Path agentFolder) {
+    public Identity kubeletServing(String nodeName, List<String> addresses, Path agentDirectory) {
         List<String> names = new ArrayList<>(List.of(nodeName, "localhost", "127.0.0.1", "::1"));
         names.addAll(addresses);
         return leaves.ensure(
-                new LeafFiles(agentFolder, "serving-kubelet"), serverCa, LeafProfile.server(nodeName, names));
+                new LeafFiles(agentDirectory, "serving-kubelet"), serverCa, LeafProfile.server(nodeName, names));
     }
 
     /** The supervisor also presents this certificate. */
     public Identity apiServing(Names names) {
         return leaves.ensure(
-                new LeafFiles(folder, "serving-kube-apiserver"),
+                new LeafFiles(directory, "serving-kube-apiserver"),
                 serverCa,
                 LeafProfile.server("kube-apiserver", names.apiNames()));
     }
@@ -201,21 +203,21 @@ public final class ServerCertificates {
     /** Returns the certificate of the etcd client listener. As in K3s, it is also a client certificate. */
     public Identity etcdServing(Names names) {
         return leaves.ensure(
-                new LeafFiles(folder.resolve("etcd"), "server-client"),
+                new LeafFiles(directory.resolve("etcd"), "server-client"),
                 etcdServerCa,
                 LeafProfile.peer("etcd-server", names.etcdNames()));
     }
 
     public Identity etcdClient() {
         return leaves.ensure(
-                new LeafFiles(folder.resolve("etcd"), "client"), etcdServerCa, LeafProfile.client("etcd-client"));
+                new LeafFiles(directory.resolve("etcd"), "client"), etcdServerCa, LeafProfile.client("etcd-client"));
     }
 
     public Identity etcdPeer(Names names) {
         List<String> all = new ArrayList<>(names.etcdNames());
         all.add(names.memberUri());
         return leaves.ensure(
-                new LeafFiles(folder.resolve("etcd"), "peer-server-client"),
+                new LeafFiles(directory.resolve("etcd"), "peer-server-client"),
                 etcdPeerCa,
                 LeafProfile.peer("etcd-peer", all));
     }
@@ -239,6 +241,6 @@ public final class ServerCertificates {
     }
 
     private Identity client(String file, LeafProfile profile) {
-        return leaves.ensure(new LeafFiles(folder, file), clientCa, profile);
+        return leaves.ensure(new LeafFiles(directory, file), clientCa, profile);
     }
 }

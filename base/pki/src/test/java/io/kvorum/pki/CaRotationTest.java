@@ -21,7 +21,7 @@ final class CaRotationTest {
     private static final LeafProfile PROFILE = LeafProfile.server("box", List.of("box", "10.0.0.1"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private CertificateAuthority present;
     private CertificateAuthority.Successor successor;
@@ -31,7 +31,7 @@ final class CaRotationTest {
     void make() {
         present = authority("old", NOW);
         successor = present.successor("k3s-server-ca");
-        Path files = folder.resolve("new");
+        Path files = directory.resolve("new");
         AtomicFile.write(files.resolve("ca.key"), successor.keyPem(), "rw-------");
         AtomicFile.write(files.resolve("ca.crt"), successor.certificatesPem(), "rw-r--r--");
         next = authority("new", NOW);
@@ -39,7 +39,7 @@ final class CaRotationTest {
 
     private CertificateAuthority authority(String name, Instant now) {
         return CertificateAuthority.openOrCreate(
-                folder.resolve(name), "ca", "k3s-server-ca", InstantSource.fixed(now.plusSeconds(name.length())));
+                directory.resolve(name), "ca", "k3s-server-ca", InstantSource.fixed(now.plusSeconds(name.length())));
     }
 
     private static void believe(List<X509Certificate> trusted, List<X509Certificate> shown)
@@ -64,8 +64,8 @@ final class CaRotationTest {
     @Test
     void caIsStillTrustedAfterTwoRotations() {
         var third = next.successor("k3s-server-ca");
-        AtomicFile.write(folder.resolve("third/ca.key"), third.keyPem(), "rw-------");
-        AtomicFile.write(folder.resolve("third/ca.crt"), third.certificatesPem(), "rw-r--r--");
+        AtomicFile.write(directory.resolve("third/ca.key"), third.keyPem(), "rw-------");
+        AtomicFile.write(directory.resolve("third/ca.crt"), third.certificatesPem(), "rw-r--r--");
         List<X509Certificate> leaf = authority("third", NOW).issue(PROFILE).chain();
 
         assertThatCode(() -> believe(next.chain(), leaf)).doesNotThrowAnyException();
@@ -94,7 +94,7 @@ final class CaRotationTest {
     @Test
     void unrelatedCaIsAcceptedOnlyIfNoCrossSignatureIsRequired() {
         var stranger = authority("stranger", NOW);
-        var strangersKeys = Pem.keyPair(folder.resolve("stranger/ca.key"));
+        var strangersKeys = Pem.keyPair(directory.resolve("stranger/ca.key"));
 
         assertThat(CaReplacementCheck.problem(next.chain(), Pem.keyPairIn(successor.keyPem()), present.chain(), NOW))
                 .isEmpty();

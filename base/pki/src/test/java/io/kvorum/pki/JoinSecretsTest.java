@@ -17,7 +17,7 @@ class JoinSecretsTest {
     private static final String HASH = "ab".repeat(32);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aTokenIsReadInAllOfItsForms() {
@@ -72,8 +72,8 @@ class JoinSecretsTest {
 
     @Test
     void joiningNodeTrustsItsClustersApiServersUnderAnyName() throws CertificateException {
-        var ours = CertificateAuthority.openOrCreate(folder.resolve("a"), "ca", "a", InstantSource.system());
-        var theirs = CertificateAuthority.openOrCreate(folder.resolve("b"), "ca", "b", InstantSource.system());
+        var ours = CertificateAuthority.openOrCreate(directory.resolve("a"), "ca", "a", InstantSource.system());
+        var theirs = CertificateAuthority.openOrCreate(directory.resolve("b"), "ca", "b", InstantSource.system());
         var trust = new ClusterCaTrustManager(ours.chain());
         LeafProfile api = LeafProfile.server("api", List.of("kubernetes.default", "10.0.0.1"));
 

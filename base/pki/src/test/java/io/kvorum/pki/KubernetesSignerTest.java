@@ -30,7 +30,7 @@ class KubernetesSignerTest {
     private static final List<String> SERVER = List.of("digital signature", "key encipherment", "server auth");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** @param names such as {@code dns:a}, {@code ip:10.0.0.1}, {@code mail:a@b}, {@code uri:spiffe://a}, by spaces */
     private static CertificateRequest request(String subject, String names) throws Exception {
@@ -71,7 +71,7 @@ class KubernetesSignerTest {
             })
     void eachSignerAcceptsItsOwnUsages(String signer, String subject, String names, String use) throws Exception {
         CertificateRequest request = request(subject, names == null ? "" : names);
-        assertThat(signer(signer).refusal(request, use.equals("client") ? CLIENT : SERVER))
+        assertThat(signer(signer).rejection(request, use.equals("client") ? CLIENT : SERVER))
                 .isEmpty();
     }
 
@@ -93,7 +93,7 @@ class KubernetesSignerTest {
     void signersRejectOtherRequests(String signer, String subject, String names, String use, String why)
             throws Exception {
         CertificateRequest request = request(subject, names == null ? "" : names);
-        assertThat(signer(signer).refusal(request, use.equals("client") ? CLIENT : SERVER))
+        assertThat(signer(signer).rejection(request, use.equals("client") ? CLIENT : SERVER))
                 .hasValueSatisfying(reason -> assertThat(reason).contains(why));
     }
 
@@ -105,7 +105,7 @@ class KubernetesSignerTest {
 
     @Test
     void certificateMatchesTheRequestAndIsTrusted() throws Exception {
-        var certificates = ServerCertificates.open(folder, InstantSource.fixed(NOW));
+        var certificates = ServerCertificates.open(directory, InstantSource.fixed(NOW));
         CertificateRequest request = request("CN=system:node:h1,O=system:nodes", "dns:h1 ip:10.0.0.1");
 
         List<X509Certificate> chain =
@@ -126,7 +126,7 @@ class KubernetesSignerTest {
     @ParameterizedTest
     @CsvSource({"PT1M, PT10M", "PT2H, PT2H", "P9000D, P365D"})
     void certificateHasTheRequestedLifetimeWithinBounds(Duration wanted, Duration granted) throws Exception {
-        var certificates = ServerCertificates.open(folder, InstantSource.fixed(NOW));
+        var certificates = ServerCertificates.open(directory, InstantSource.fixed(NOW));
 
         X509Certificate leaf = signer("kube-apiserver-client")
                 .sign(certificates, request("CN=ann", ""), CLIENT, wanted)

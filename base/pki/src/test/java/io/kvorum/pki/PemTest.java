@@ -38,8 +38,8 @@ class PemTest {
     }
 
     @Test
-    void missingPublicKeyIsAddedToAKeyFile(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("client-admin.key");
+    void missingPublicKeyIsAddedToAKeyFile(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("client-admin.key");
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, WITHOUT_PUBLIC_HALF);
 

@@ -30,7 +30,7 @@ final class RenewalTest {
             new ServerCertificates.Names("h1", List.of("h1", "127.0.0.1"), List.of("127.0.0.1"), "kvorum://member/1a");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Instant now = BIRTH;
     private final InstantSource clock = () -> now;
@@ -71,7 +71,7 @@ final class RenewalTest {
 
     @Test
     void handshakesSucceedForTwoYearsWithoutARestartOrExpiry() throws Exception {
-        ServerCertificates certificates = ServerCertificates.open(folder, clock);
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
         KeyManager server = certificates.live(certificates.apiServing(NAMES));
         ReloadableKeyManager client = certificates.live(certificates.admin());
         X509Certificate first = handshake(certificates, server, client);
@@ -90,7 +90,7 @@ final class RenewalTest {
 
     @Test
     void expiredCertificateIsRejected() throws Exception {
-        ServerCertificates certificates = ServerCertificates.open(folder, clock);
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
         X509Certificate leaf = certificates.admin().certificate();
         now = BIRTH.plus(Duration.ofDays(366));
         assertThatThrownBy(() -> Trust.in(certificates.clientAuthorities(), clock)
@@ -101,7 +101,7 @@ final class RenewalTest {
     /** A host without a battery-backed clock starts in 1970. */
     @Test
     void certificatesSurviveAClockThatJumpsBack() throws Exception {
-        ServerCertificates certificates = ServerCertificates.open(folder, clock);
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
         KeyManager server = certificates.live(certificates.apiServing(NAMES));
         KeyManager client = certificates.live(certificates.admin());
         X509Certificate before = handshake(certificates, server, client);
@@ -110,8 +110,8 @@ final class RenewalTest {
 
         assertThat(certificates.renewDue()).isEmpty();
         assertThat(handshake(certificates, server, client)).isEqualTo(before);
-        ServerCertificates again = ServerCertificates.open(folder, clock);
-        Files.delete(folder.resolve("client-admin.crt"));
+        ServerCertificates again = ServerCertificates.open(directory, clock);
+        Files.delete(directory.resolve("client-admin.crt"));
         assertThat(handshake(again, again.live(again.apiServing(NAMES)), again.live(again.admin())))
                 .isEqualTo(before);
         now = BIRTH.plus(Duration.ofDays(1));
@@ -121,36 +121,36 @@ final class RenewalTest {
 
     @Test
     void certificateFromAFutureClockIsReissued() {
-        ServerCertificates certificates = ServerCertificates.open(folder, clock);
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
         now = BIRTH.plus(Duration.ofDays(900));
         certificates.admin();
         now = BIRTH.plus(Duration.ofDays(1));
 
-        assertThat(certificates.renewDue()).containsExactly(folder.resolve("client-admin.crt"));
+        assertThat(certificates.renewDue()).containsExactly(directory.resolve("client-admin.crt"));
         assertThat(certificates.admin().certificate().getNotBefore().toInstant())
                 .isBefore(now);
     }
 
     @Test
     void certificateWithAMismatchedKeyIsReissued() throws Exception {
-        ServerCertificates certificates = ServerCertificates.open(folder, clock);
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
         certificates.admin();
         certificates.supervisor();
         Files.copy(
-                folder.resolve("client-supervisor.key"),
-                folder.resolve("client-admin.key"),
+                directory.resolve("client-supervisor.key"),
+                directory.resolve("client-admin.key"),
                 java.nio.file.StandardCopyOption.REPLACE_EXISTING);
 
-        assertThat(certificates.renewDue()).containsExactly(folder.resolve("client-admin.crt"));
+        assertThat(certificates.renewDue()).containsExactly(directory.resolve("client-admin.crt"));
     }
 
     @Test
     void deletedCertificateIsReissued() throws Exception {
-        ServerCertificates certificates = ServerCertificates.open(folder, clock);
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
         ReloadableKeyManager shown = certificates.live(certificates.apiServing(NAMES));
         X509Certificate before = shown.identity().certificate();
-        Files.delete(folder.resolve("serving-kube-apiserver.crt"));
-        Files.delete(folder.resolve("serving-kube-apiserver.key"));
+        Files.delete(directory.resolve("serving-kube-apiserver.crt"));
+        Files.delete(directory.resolve("serving-kube-apiserver.key"));
 
         assertThat(certificates.renewDue()).hasSize(1);
         assertThat(shown.identity().certificate()).isNotEqualTo(before);

@@ -21,7 +21,7 @@ class ServerCertificatesTest {
             "h1", List.of("h1", "127.0.0.1", "::1"), List.of("127.0.0.1"), "kvorum://member/1a");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void everyLeafIsSignedByItsCa() throws Exception {
@@ -53,12 +53,12 @@ class ServerCertificatesTest {
     @Test
     void emptyLeafFileIsReissuedButAnEmptyCaIsNot() throws Exception {
         open(NOW).etcdPeer(NAMES);
-        Files.writeString(folder.resolve("etcd/peer-server-client.key"), "");
+        Files.writeString(directory.resolve("etcd/peer-server-client.key"), "");
         assertThat(open(NOW).etcdPeer(NAMES).certificate()).isNotNull();
-        Files.writeString(folder.resolve("etcd/peer-server-client.crt"), "");
+        Files.writeString(directory.resolve("etcd/peer-server-client.crt"), "");
         assertThat(open(NOW).etcdPeer(NAMES).certificate()).isNotNull();
 
-        Files.writeString(folder.resolve("etcd/peer-ca.key"), "");
+        Files.writeString(directory.resolve("etcd/peer-ca.key"), "");
         assertThatThrownBy(() -> open(NOW))
                 .isInstanceOf(PkiException.class)
                 .hasMessageContaining("peer-ca.key")
@@ -80,7 +80,7 @@ class ServerCertificatesTest {
         open(NOW).admin();
 
         for (String key : List.of("client-ca.key", "server-ca.key", "service.key", "client-admin.key")) {
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(key))))
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(key))))
                     .as(key)
                     .isEqualTo("rw-------");
         }
@@ -89,15 +89,15 @@ class ServerCertificatesTest {
     @Test
     void readingTheServiceAccountKeyWaitsUntilItIsOnDisk() {
         KeyPair made =
-                ServerCertificates.begin(folder, InstantSource.fixed(NOW)).serviceAccountKeys();
+                ServerCertificates.begin(directory, InstantSource.fixed(NOW)).serviceAccountKeys();
 
-        assertThat(Pem.keyPair(folder.resolve("service.key")).getPublic()).isEqualTo(made.getPublic());
+        assertThat(Pem.keyPair(directory.resolve("service.key")).getPublic()).isEqualTo(made.getPublic());
     }
 
     @Test
     void previousServiceAccountKeysFollowTheSigningKey() throws Exception {
         KeyPair first = open(NOW).serviceAccountKeys();
-        Path file = folder.resolve("service.key");
+        Path file = directory.resolve("service.key");
         String earlier = Files.readString(file);
         var generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
@@ -113,7 +113,7 @@ class ServerCertificatesTest {
     @Test
     void keyReadableByOtherUsersIsRejected() throws Exception {
         open(NOW);
-        Files.setPosixFilePermissions(folder.resolve("server-ca.key"), PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(directory.resolve("server-ca.key"), PosixFilePermissions.fromString("rw-r--r--"));
 
         assertThatThrownBy(() -> open(NOW))
                 .isInstanceOf(PkiException.class)
@@ -124,7 +124,7 @@ class ServerCertificatesTest {
     @Test
     void caWithoutItsKeyIsNotReplacedSilently() throws Exception {
         open(NOW);
-        Files.delete(folder.resolve("server-ca.key"));
+        Files.delete(directory.resolve("server-ca.key"));
 
         assertThatThrownBy(() -> open(NOW))
                 .isInstanceOf(PkiException.class)
@@ -151,6 +151,6 @@ class ServerCertificatesTest {
     }
 
     private ServerCertificates open(Instant now) {
-        return ServerCertificates.open(folder, InstantSource.fixed(now));
+        return ServerCertificates.open(directory, InstantSource.fixed(now));
     }
 }

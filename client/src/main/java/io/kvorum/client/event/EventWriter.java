@@ -40,7 +40,7 @@ final class EventWriter implements AutoCloseable {
     /** The rate limit per object, after an initial burst of 25. */
     private static final Duration PER_EVENT = Duration.ofMinutes(5);
 
-    private static final Duration MOST_SAVED = PER_EVENT.multipliedBy(25);
+    private static final Duration MAX_SAVED = PER_EVENT.multipliedBy(25);
     private static final int MESSAGE_CHARS = 1024;
     private static final int INSTANCE_CHARS = 128;
     private static final DateTimeFormatter MICROSECONDS =
@@ -135,11 +135,11 @@ final class EventWriter implements AutoCloseable {
 
     private boolean isAllowed(Happening happening) {
         Source source = Source.of(happening);
-        Saved before = saved.getOrDefault(source, new Saved(MOST_SAVED, happening.at));
+        Saved before = saved.getOrDefault(source, new Saved(MAX_SAVED, happening.at));
         Duration since = Duration.between(before.at, happening.at);
         Duration now = since.isNegative() ? before.time : before.time.plus(since);
-        if (now.compareTo(MOST_SAVED) > 0) {
-            now = MOST_SAVED;
+        if (now.compareTo(MAX_SAVED) > 0) {
+            now = MAX_SAVED;
         }
         boolean isAllowed = now.compareTo(PER_EVENT) >= 0;
         saved.put(source, new Saved(isAllowed ? now.minus(PER_EVENT) : now, happening.at));

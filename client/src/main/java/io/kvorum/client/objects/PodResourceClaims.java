@@ -15,7 +15,7 @@ public final class PodResourceClaims {
     public static final String FINALIZER = "resource.kubernetes.io/delete-protection";
 
     /** The maximum number of pods that a claim can be reserved for. */
-    public static final int MOST_CONSUMERS = 256;
+    public static final int MAX_CONSUMERS = 256;
 
     private PodResourceClaims() {}
 

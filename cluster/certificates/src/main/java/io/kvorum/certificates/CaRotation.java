@@ -44,17 +44,17 @@ public final class CaRotation implements Endpoint, AutoCloseable {
     static final String PATH = "/v1-k3s/cert/cacerts";
     private static final Logger LOG = LoggerFactory.getLogger(CaRotation.class);
     private static final Duration EVERY = Duration.ofSeconds(5);
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
-    private final Path serverFolder;
+    private final Path serverDirectory;
     private final Store store;
     private final Supplier<String> password;
     private final InstantSource clock;
     private final CountDownLatch closing = new CountDownLatch(1);
     private long lookedAt;
 
-    CaRotation(Path serverFolder, Store store, Supplier<String> password, InstantSource clock) {
-        this.serverFolder = serverFolder;
+    CaRotation(Path serverDirectory, Store store, Supplier<String> password, InstantSource clock) {
+        this.serverDirectory = serverDirectory;
         this.store = store;
         this.password = password;
         this.clock = clock;
@@ -70,7 +70,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         boolean isForced =
                 exchange.query().first("force").filter("true"::equals).isPresent();
         try {
-            byte[] body = exchange.body().readNBytes(MOST_BYTES);
+            byte[] body = exchange.body().readNBytes(MAX_BYTES);
             JsonNode given = JsonMapper.shared().readTree(body);
             Optional<String> problem = problem(given, isForced);
             if (problem.isPresent()) {
@@ -100,8 +100,9 @@ public final class CaRotation implements Endpoint, AutoCloseable {
                 return Optional.of("%s: both the certificate and the key are required".formatted(files.file()));
             }
             try {
-                List<X509Certificate> trusted =
-                        isForced ? List.of() : Pem.certificates(serverFolder.resolve("tls/" + files.file() + ".crt"));
+                List<X509Certificate> trusted = isForced
+                        ? List.of()
+                        : Pem.certificates(serverDirectory.resolve("tls/" + files.file() + ".crt"));
                 Optional<String> problem = CaReplacementCheck.problem(
                         Pem.certificatesIn(certificates), Pem.keyPairIn(key), trusted, clock.instant());
                 if (problem.isPresent()) {
@@ -121,7 +122,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
     /** Removing a key invalidates all tokens that it signed, so every pod would lose API access. */
     private Optional<String> serviceKeyProblem(String serviceKey, boolean isForced) {
         try {
-            PublicKey present = Pem.keyPair(serverFolder.resolve("tls/" + CaFiles.SERVICE_KEY_FILE))
+            PublicKey present = Pem.keyPair(serverDirectory.resolve("tls/" + CaFiles.SERVICE_KEY_FILE))
                     .getPublic();
             return isForced
                             || Pem.keyPairsIn(serviceKey).stream()
@@ -150,7 +151,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         Optional<BootstrapData> found = BootstrapData.read(store, secret, Consistency.LINEARIZABLE);
         ObjectNode all = found.isPresent()
                 ? found.get().document()
-                : (ObjectNode) JsonMapper.shared().readTree(new BootstrapFiles(serverFolder).read());
+                : (ObjectNode) JsonMapper.shared().readTree(new BootstrapFiles(serverDirectory).read());
         for (CaFiles files : CaFiles.ALL) {
             for (String name : List.of(files.name(), files.keyName())) {
                 if (given.has(name)) {
@@ -205,7 +206,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         }
         Optional<byte[]> document =
                 BootstrapCipher.decrypt(secret, found.getFirst().value().utf8());
-        if (document.isPresent() && StagedCaRotation.keep(serverFolder, document.get())) {
+        if (document.isPresent() && StagedCaRotation.keep(serverDirectory, document.get())) {
             LOG.atWarn().log("the cluster has new CA certificates; restart this server to apply them");
         }
         lookedAt = found.getFirst().modified().value();

@@ -20,13 +20,13 @@ import tools.jackson.databind.node.ObjectNode;
 public final class CaRotationClient {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final Path serverFolder;
+    private final Path serverDirectory;
     private final URI server;
     private final InstantSource clock;
 
-    /** @param serverFolder {@code <data-dir>/server} of a local server */
-    public CaRotationClient(Path serverFolder, URI server, InstantSource clock) {
-        this.serverFolder = serverFolder;
+    /** @param serverDirectory {@code <data-dir>/server} of a local server */
+    public CaRotationClient(Path serverDirectory, URI server, InstantSource clock) {
+        this.serverDirectory = serverDirectory;
         this.server = server;
         this.clock = clock;
     }
@@ -37,21 +37,21 @@ public final class CaRotationClient {
      * @param isForced true to accept CAs that no current CA has signed
      * @throws OperatorError if there are no files, or the server rejects them
      */
-    public void rotate(Path folder, boolean isForced) {
+    public void rotate(Path directory, boolean isForced) {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         try {
             for (CaFiles files : CaFiles.ALL) {
-                put(document, files.name(), folder.resolve("tls/" + files.file() + ".crt"));
-                put(document, files.keyName(), folder.resolve("tls/" + files.file() + ".key"));
+                put(document, files.name(), directory.resolve("tls/" + files.file() + ".crt"));
+                put(document, files.keyName(), directory.resolve("tls/" + files.file() + ".key"));
             }
-            put(document, CaFiles.SERVICE_KEY, folder.resolve("tls/" + CaFiles.SERVICE_KEY_FILE));
+            put(document, CaFiles.SERVICE_KEY, directory.resolve("tls/" + CaFiles.SERVICE_KEY_FILE));
         } catch (IOException e) {
-            throw new OperatorError("cannot read the CA files in " + folder, e);
+            throw new OperatorError("cannot read the CA files in " + directory, e);
         }
         if (document.isEmpty()) {
             throw new OperatorError(
                     "no CA files found in %s; expected files such as server-ca.crt and server-ca.key, or service.key"
-                            .formatted(folder.resolve("tls")));
+                            .formatted(directory.resolve("tls")));
         }
         send(document, isForced);
     }
@@ -71,7 +71,7 @@ public final class CaRotationClient {
     public void rotate() {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         for (CaFiles files : CaFiles.ALL) {
-            Path certificates = serverFolder.resolve("tls/" + files.file() + ".crt");
+            Path certificates = serverDirectory.resolve("tls/" + files.file() + ".crt");
             if (!Files.isReadable(certificates)) {
                 throw new OperatorError(
                         ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
@@ -79,7 +79,7 @@ public final class CaRotationClient {
                                 .formatted(certificates));
             }
             CertificateAuthority.Successor successor = CertificateAuthority.openOrCreate(
-                            serverFolder.resolve("tls"), files.file(), files.label(), clock)
+                            serverDirectory.resolve("tls"), files.file(), files.label(), clock)
                     .successor(files.label());
             put(document, files.name(), successor.certificatesPem());
             put(document, files.keyName(), successor.keyPem());
@@ -99,6 +99,6 @@ public final class CaRotationClient {
     }
 
     private ServerToken token() throws IOException {
-        return ServerToken.parse(Files.readString(serverFolder.resolve("token")));
+        return ServerToken.parse(Files.readString(serverDirectory.resolve("token")));
     }
 }

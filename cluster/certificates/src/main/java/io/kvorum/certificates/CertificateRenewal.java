@@ -41,12 +41,12 @@ public final class CertificateRenewal implements AutoCloseable {
 
     CertificateRenewal(
             ServerCertificates certificates,
-            Path dataFolder,
+            Path dataDirectory,
             InstantSource clock,
             PrometheusRegistry metrics,
             Listener listener) {
         this.certificates = certificates;
-        this.report = new CertificateReport(dataFolder);
+        this.report = new CertificateReport(dataDirectory);
         this.clock = clock;
         this.listener = listener;
         this.left = Gauge.builder()

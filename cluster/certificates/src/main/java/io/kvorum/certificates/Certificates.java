@@ -30,19 +30,19 @@ public final class Certificates implements ServerComponent {
     private final ShutdownStack parts = new ShutdownStack();
 
     /**
-     * @param dataFolder the data directory, such as {@code /var/lib/rancher/k3s}
+     * @param dataDirectory the data directory, such as {@code /var/lib/rancher/k3s}
      * @param token the configured password or full token; null for none
      * @param isStrictAboutNames true if no SANs are added to the API server certificate at run time
      */
-    public record Settings(Path dataFolder, @Nullable String token, boolean isStrictAboutNames) {
-        Path serverFolder() {
-            return dataFolder.resolve("server");
+    public record Settings(Path dataDirectory, @Nullable String token, boolean isStrictAboutNames) {
+        Path serverDirectory() {
+            return dataDirectory.resolve("server");
         }
 
         /** Hides the token. */
         @Override
         public String toString() {
-            return "Settings[%s]".formatted(dataFolder);
+            return "Settings[%s]".formatted(dataDirectory);
         }
     }
 
@@ -64,11 +64,11 @@ public final class Certificates implements ServerComponent {
         this.settings = settings;
         this.store = environment.store();
         this.token = token;
-        this.authorities = new CaRotation(settings.serverFolder(), store, token::password, clock);
+        this.authorities = new CaRotation(settings.serverDirectory(), store, token::password, clock);
         this.serving = new ServingCertificate(environment.certificates(), names, settings.isStrictAboutNames());
         this.names = parts.started("API server SANs", new SharedServingSans(store, serving));
         this.renewal = new CertificateRenewal(
-                environment.certificates(), settings.dataFolder(), clock, environment.metrics(), listener);
+                environment.certificates(), settings.dataDirectory(), clock, environment.metrics(), listener);
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class Certificates implements ServerComponent {
     public void start() {
         parts.started(
                 "bootstrap data",
-                new BootstrapDataWriter(store, new BootstrapFiles(settings.serverFolder()), token::password));
+                new BootstrapDataWriter(store, new BootstrapFiles(settings.serverDirectory()), token::password));
         parts.started("correction of a numeric token", NumericTokenCorrection.start(token, settings.token()));
         parts.started("CA rotation", authorities).start();
         parts.started("certificate renewal", renewal).start();

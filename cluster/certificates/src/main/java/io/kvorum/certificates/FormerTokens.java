@@ -15,8 +15,8 @@ import java.util.List;
 final class FormerTokens {
     private final Path file;
 
-    FormerTokens(Path serverFolder) {
-        this.file = serverFolder.resolve("former-tokens");
+    FormerTokens(Path serverDirectory) {
+        this.file = serverDirectory.resolve("former-tokens");
     }
 
     boolean contains(String password) {

@@ -19,17 +19,18 @@ public final class ServerCaStore {
      * @param document the bootstrap data
      * @param afterStep called after every change on disk
      */
-    public static void replace(Path serverFolder, Path agentFolder, byte[] document, Instant now, Runnable afterStep)
+    public static void replace(
+            Path serverDirectory, Path agentDirectory, byte[] document, Instant now, Runnable afterStep)
             throws IOException {
-        Path tls = serverFolder.resolve("tls");
+        Path tls = serverDirectory.resolve("tls");
         if (Files.exists(tls)) {
-            Files.move(tls, free(serverFolder, "tls-", now), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(tls, free(serverDirectory, "tls-", now), StandardCopyOption.ATOMIC_MOVE);
             afterStep.run();
         }
-        new BootstrapFiles(serverFolder).write(document);
+        new BootstrapFiles(serverDirectory).write(document);
         afterStep.run();
         for (String leaf : List.of("client-kubelet", "serving-kubelet", "client-kube-proxy")) {
-            var files = new LeafFiles(agentFolder, leaf);
+            var files = new LeafFiles(agentDirectory, leaf);
             Files.deleteIfExists(files.certificateFile());
             Files.deleteIfExists(files.keyFile());
             afterStep.run();
@@ -37,11 +38,11 @@ public final class ServerCaStore {
     }
 
     /** An unused file name with a timestamp in seconds. */
-    public static Path free(Path folder, String prefix, Instant now) {
+    public static Path free(Path directory, String prefix, Instant now) {
         long seconds = now.getEpochSecond();
-        while (Files.exists(folder.resolve(prefix + seconds))) {
+        while (Files.exists(directory.resolve(prefix + seconds))) {
             seconds++;
         }
-        return folder.resolve(prefix + seconds);
+        return directory.resolve(prefix + seconds);
     }
 }

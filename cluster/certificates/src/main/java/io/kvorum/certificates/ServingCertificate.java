@@ -16,7 +16,7 @@ public final class ServingCertificate {
     private static final Logger LOG = LoggerFactory.getLogger(ServingCertificate.class);
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9:]([-A-Za-z0-9.:]{0,251}[A-Za-z0-9])?");
     /** More SANs would slow down every handshake, so even token holders cannot add them. */
-    private static final int MOST_LEARNED = 32;
+    private static final int MAX_LEARNED = 32;
 
     private final ServerCertificates certificates;
     private final ServerCertificates.Names given;
@@ -44,7 +44,7 @@ public final class ServingCertificate {
         if (isStrict
                 || given.apiNames().contains(host)
                 || learned.contains(host)
-                || learned.size() >= MOST_LEARNED
+                || learned.size() >= MAX_LEARNED
                 || !HOST.matcher(host).matches()) {
             return false;
         }

@@ -28,13 +28,13 @@ public final class SharedBootstrapData {
     private static final Logger LOG = LoggerFactory.getLogger(SharedBootstrapData.class);
 
     private final Store store;
-    private final Path serverFolder;
-    private final Path agentFolder;
+    private final Path serverDirectory;
+    private final Path agentDirectory;
 
-    public SharedBootstrapData(Store store, Path serverFolder, Path agentFolder) {
+    public SharedBootstrapData(Store store, Path serverDirectory, Path agentDirectory) {
         this.store = store;
-        this.serverFolder = serverFolder;
-        this.agentFolder = agentFolder;
+        this.serverDirectory = serverDirectory;
+        this.agentDirectory = agentDirectory;
     }
 
     /** True if the datastore holds a cluster. */
@@ -65,7 +65,7 @@ public final class SharedBootstrapData {
                 take(found.get().document().toString().getBytes(StandardCharsets.UTF_8), now);
                 if (onDisk.isPresent() && !onDisk.get().equals(password)) {
                     // the token was rotated while this server was down; startup writes the given one
-                    delete(serverFolder.resolve("token"));
+                    delete(serverDirectory.resolve("token"));
                 }
                 return true;
             }
@@ -79,7 +79,7 @@ public final class SharedBootstrapData {
     }
 
     private Optional<String> passwordOnDisk() {
-        Path file = serverFolder.resolve("token");
+        Path file = serverDirectory.resolve("token");
         try {
             String text = Files.exists(file) ? Files.readString(file) : "";
             return text.isBlank()
@@ -100,19 +100,19 @@ public final class SharedBootstrapData {
 
     private void take(byte[] document, Instant now) {
         try {
-            boolean isNew = !Files.exists(serverFolder.resolve("tls/server-ca.crt"));
+            boolean isNew = !Files.exists(serverDirectory.resolve("tls/server-ca.crt"));
             if (isNew) {
-                new BootstrapFiles(serverFolder).write(document);
-            } else if (!StagedCaRotation.isPresent(serverFolder, document)) {
+                new BootstrapFiles(serverDirectory).write(document);
+            } else if (!StagedCaRotation.isPresent(serverDirectory, document)) {
                 LOG.atWarn()
                         .log(
                                 "using the CA certificates from the datastore; this server's previous ones are kept as a backup");
-                ServerCaStore.replace(serverFolder, agentFolder, document, now, () -> {});
-                new EncryptionFiles(serverFolder).keepOnlyIfIn(document);
+                ServerCaStore.replace(serverDirectory, agentDirectory, document, now, () -> {});
+                new EncryptionFiles(serverDirectory).keepOnlyIfIn(document);
             }
-            StagedCaRotation.keep(serverFolder, document); // records that this disk has these CAs
+            StagedCaRotation.keep(serverDirectory, document); // records that this disk has these CAs
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the bootstrap data to " + serverFolder, e);
+            throw new UncheckedIOException("cannot write the bootstrap data to " + serverDirectory, e);
         }
     }
 
@@ -123,9 +123,9 @@ public final class SharedBootstrapData {
      */
     public boolean put(String password) {
         try {
-            return BootstrapDataWriter.putFirst(store, password, new BootstrapFiles(serverFolder).read());
+            return BootstrapDataWriter.putFirst(store, password, new BootstrapFiles(serverDirectory).read());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the bootstrap data in " + serverFolder, e);
+            throw new UncheckedIOException("cannot read the bootstrap data in " + serverDirectory, e);
         }
     }
 }

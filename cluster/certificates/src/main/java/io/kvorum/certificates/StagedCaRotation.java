@@ -49,17 +49,17 @@ public final class StagedCaRotation {
      *
      * @return true if they are new
      */
-    static boolean keep(Path serverFolder, byte[] document) throws IOException {
+    static boolean keep(Path serverDirectory, byte[] document) throws IOException {
         String rotation = rotationOf(document);
-        Path staged = staged(serverFolder);
+        Path staged = staged(serverDirectory);
         boolean isKnown = rotation.isEmpty()
-                || rotation.equals(read(taken(serverFolder)))
+                || rotation.equals(read(taken(serverDirectory)))
                 || (Files.exists(staged) && rotation.equals(rotationOf(Files.readAllBytes(staged))));
         if (isKnown) {
             return false;
         }
-        if (isPresent(serverFolder, document)) { // this server joined after the rotation, or was restored
-            AtomicFile.write(taken(serverFolder), rotation + "\n", "rw-------");
+        if (isPresent(serverDirectory, document)) { // this server joined after the rotation, or was restored
+            AtomicFile.write(taken(serverDirectory), rotation + "\n", "rw-------");
             return false;
         }
         AtomicFile.write(staged, new String(document, StandardCharsets.UTF_8), "rw-------");
@@ -67,29 +67,29 @@ public final class StagedCaRotation {
     }
 
     /** Returns true if this server has the document's CAs. Some K3s documents have no etcd CAs. */
-    static boolean isPresent(Path serverFolder, byte[] document) throws IOException {
+    static boolean isPresent(Path serverDirectory, byte[] document) throws IOException {
         JsonNode all = JsonMapper.shared().readTree(document);
         for (CaFiles files : CaFiles.ALL) {
-            if (!isPresent(serverFolder, files.file() + ".crt", all.path(files.name()))) {
+            if (!isPresent(serverDirectory, files.file() + ".crt", all.path(files.name()))) {
                 return false;
             }
         }
-        return isPresent(serverFolder, CaFiles.SERVICE_KEY_FILE, all.path(CaFiles.SERVICE_KEY));
+        return isPresent(serverDirectory, CaFiles.SERVICE_KEY_FILE, all.path(CaFiles.SERVICE_KEY));
     }
 
-    private static boolean isPresent(Path serverFolder, String name, JsonNode given) throws IOException {
-        Path file = serverFolder.resolve("tls/" + name);
+    private static boolean isPresent(Path serverDirectory, String name, JsonNode given) throws IOException {
+        Path file = serverDirectory.resolve("tls/" + name);
         String present = Files.exists(file) ? Base64.getEncoder().encodeToString(Files.readAllBytes(file)) : "";
         String wanted = given.path("Content").asString("");
         return wanted.isEmpty() || wanted.equals(present);
     }
 
-    private static Path staged(Path serverFolder) {
-        return serverFolder.resolve("authorities-next.json");
+    private static Path staged(Path serverDirectory) {
+        return serverDirectory.resolve("authorities-next.json");
     }
 
-    private static Path taken(Path serverFolder) {
-        return serverFolder.resolve("tls/rotation");
+    private static Path taken(Path serverDirectory) {
+        return serverDirectory.resolve("tls/rotation");
     }
 
     private static String read(Path file) throws IOException {
@@ -97,16 +97,17 @@ public final class StagedCaRotation {
     }
 
     /** Replaces the current CAs with the staged ones. Startup then reissues the certificates. */
-    public static void takeOver(Path serverFolder, Path agentFolder, Instant now) {
-        Path staged = staged(serverFolder);
+    public static void takeOver(Path serverDirectory, Path agentDirectory, Instant now) {
+        Path staged = staged(serverDirectory);
         if (!Files.exists(staged)) {
             return;
         }
         try {
             byte[] document = Files.readAllBytes(staged);
             // the secrets encryption keys are synced separately, and may have changed since staging
-            ServerCaStore.replace(serverFolder, agentFolder, BootstrapData.withoutEncryption(document), now, () -> {});
-            AtomicFile.write(taken(serverFolder), rotationOf(document) + "\n", "rw-------");
+            ServerCaStore.replace(
+                    serverDirectory, agentDirectory, BootstrapData.withoutEncryption(document), now, () -> {});
+            AtomicFile.write(taken(serverDirectory), rotationOf(document) + "\n", "rw-------");
             Files.delete(staged);
             LOG.atWarn().log("applied the cluster's new CA certificates");
         } catch (IOException e) {

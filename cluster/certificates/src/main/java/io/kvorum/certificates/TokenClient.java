@@ -57,7 +57,7 @@ public final class TokenClient implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
     private static final Duration ROTATION_LIMIT = Duration.ofSeconds(60);
 
-    private final Path serverFolder;
+    private final Path serverDirectory;
     private final URI server;
     private final ReloadableKeyManager user;
     private final X509ExtendedTrustManager trust;
@@ -67,23 +67,23 @@ public final class TokenClient implements AutoCloseable {
     private final String authority;
 
     /**
-     * @param serverFolder {@code <data-dir>/server} of a local server
+     * @param serverDirectory {@code <data-dir>/server} of a local server
      * @throws OperatorError if there is none, or its files are not readable
      */
-    public TokenClient(Path serverFolder, URI server) {
-        this.serverFolder = serverFolder;
+    public TokenClient(Path serverDirectory, URI server) {
+        this.serverDirectory = serverDirectory;
         this.server = server;
-        Path folder = serverFolder.resolve("tls");
-        if (!Files.isReadable(folder.resolve("client-admin.key"))) {
+        Path directory = serverDirectory.resolve("tls");
+        if (!Files.isReadable(directory.resolve("client-admin.key"))) {
             throw new OperatorError(
                     ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
                                     + "not the default")
-                            .formatted(folder));
+                            .formatted(directory));
         }
         var admin = new Identity(
-                Pem.privateKey(folder.resolve("client-admin.key")),
-                Pem.certificates(folder.resolve("client-admin.crt")));
-        this.authority = read(folder.resolve("server-ca.crt"));
+                Pem.privateKey(directory.resolve("client-admin.key")),
+                Pem.certificates(directory.resolve("client-admin.crt")));
+        this.authority = read(directory.resolve("server-ca.crt"));
         this.trust = new ClusterCaTrustManager(Pem.certificatesIn(authority));
         this.user = new ReloadableKeyManager(admin);
     }
@@ -93,8 +93,8 @@ public final class TokenClient implements AutoCloseable {
      *
      * @throws OperatorError if it has no server or no client certificate
      */
-    public TokenClient(Path serverFolder, Path kubeconfig) {
-        this.serverFolder = serverFolder;
+    public TokenClient(Path serverDirectory, Path kubeconfig) {
+        this.serverDirectory = serverDirectory;
         Config config;
         try {
             config = Config.fromKubeconfig(kubeconfig.toFile());
@@ -267,9 +267,9 @@ public final class TokenClient implements AutoCloseable {
     /** The server token on this host. */
     public String currentToken() {
         try {
-            return Files.readString(serverFolder.resolve("token")).strip();
+            return Files.readString(serverDirectory.resolve("token")).strip();
         } catch (IOException e) {
-            throw new OperatorError("cannot read %s".formatted(serverFolder.resolve("token")), e);
+            throw new OperatorError("cannot read %s".formatted(serverDirectory.resolve("token")), e);
         }
     }
 

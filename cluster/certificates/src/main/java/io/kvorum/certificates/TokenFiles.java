@@ -26,8 +26,8 @@ public final class TokenFiles {
      * @param given a password or a full token; null for none
      * @throws OperatorError if the cluster has a different token and never had this one
      */
-    public static ServerToken ensure(Path serverFolder, @Nullable String given, String serverCaPem) {
-        Path file = serverFolder.resolve("token");
+    public static ServerToken ensure(Path serverDirectory, @Nullable String given, String serverCaPem) {
+        Path file = serverDirectory.resolve("token");
         ServerToken wanted = given == null ? null : ServerToken.parse(given);
         String hash = ServerToken.hash(serverCaPem);
         if (wanted != null && wanted.caHash() != null && !isPinned(wanted.caHash(), serverCaPem)) {
@@ -35,7 +35,7 @@ public final class TokenFiles {
         }
         ServerToken present = present(file, wanted != null);
         if (present != null && wanted != null && !isSame(present, wanted)) {
-            if (!new FormerTokens(serverFolder).contains(wanted.password())) {
+            if (!new FormerTokens(serverDirectory).contains(wanted.password())) {
                 throw new OperatorError(
                         "this cluster was created with a different token; start with the token in %s".formatted(file));
             }
@@ -50,7 +50,7 @@ public final class TokenFiles {
         if (present == null || !token.equals(present)) {
             AtomicFile.write(file, token.secureForm() + "\n", "rw-------");
         }
-        link(serverFolder.resolve("node-token"), file);
+        link(serverDirectory.resolve("node-token"), file);
         return token;
     }
 
@@ -59,14 +59,14 @@ public final class TokenFiles {
      *
      * @param given a password or a full token; null for none
      */
-    public static void showForAgents(Path serverFolder, @Nullable String given, ServerToken token) {
-        Path file = serverFolder.resolve("agent-token");
+    public static void showForAgents(Path serverDirectory, @Nullable String given, ServerToken token) {
+        Path file = serverDirectory.resolve("agent-token");
         try {
             if (given == null) {
                 if (!Files.isSymbolicLink(file)) {
                     Files.deleteIfExists(file);
                 }
-                link(file, serverFolder.resolve("token"));
+                link(file, serverDirectory.resolve("token"));
             } else {
                 Files.deleteIfExists(file); // remove the link, or the write would overwrite the server token
                 var own = new ServerToken(
@@ -99,7 +99,7 @@ public final class TokenFiles {
             if (!Files.exists(file)) {
                 return null;
             }
-            SecretFile.refuseIfReadableByOthers(file);
+            SecretFile.rejectIfReadableByOthers(file);
             String text = Files.readString(file);
             if (!text.isBlank()) {
                 return ServerToken.parse(text);

@@ -40,14 +40,14 @@ public final class TokenRotation implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(TokenRotation.class);
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
-    private final Path serverFolder;
+    private final Path serverDirectory;
     private final Store store;
     private final Supplier<List<String>> otherServers;
     private volatile ServerToken token;
 
     /** @param otherServers such as {@code https://10.0.0.2:6443} */
-    public TokenRotation(Path serverFolder, Store store, Supplier<List<String>> otherServers, ServerToken token) {
-        this.serverFolder = serverFolder;
+    public TokenRotation(Path serverDirectory, Store store, Supplier<List<String>> otherServers, ServerToken token) {
+        this.serverDirectory = serverDirectory;
         this.store = store;
         this.otherServers = otherServers;
         this.token = token;
@@ -105,14 +105,14 @@ public final class TokenRotation implements Endpoint {
     synchronized List<String> rotate(String password) throws IOException {
         ServerToken old = token;
         ServerToken fresh = fresh(password);
-        encryptAnew(old, fresh);
+        encryptAgain(old, fresh);
         List<String> untold = tellOthers(old, fresh);
         take(fresh);
         return untold;
     }
 
     /** Starts from the stored data, because this server's disk may be out of date. */
-    private void encryptAnew(ServerToken old, ServerToken fresh) throws IOException {
+    private void encryptAgain(ServerToken old, ServerToken fresh) throws IOException {
         Key before = Key.of(BootstrapCipher.storageKey(old.password()));
         Optional<BootstrapData> found = BootstrapData.read(store, old.password(), Consistency.LINEARIZABLE);
         if (found.isEmpty()
@@ -122,7 +122,7 @@ public final class TokenRotation implements Endpoint {
         }
         byte[] keys = found.isPresent()
                 ? found.get().document().toString().getBytes(StandardCharsets.UTF_8)
-                : new BootstrapFiles(serverFolder).read();
+                : new BootstrapFiles(serverDirectory).read();
         Key after = Key.of(BootstrapCipher.storageKey(fresh.password()));
         var put = new Operation.Put(after, Bytes.utf8(BootstrapCipher.encrypt(fresh.password(), keys)));
         List<Operation> acts = before.equals(after)
@@ -156,9 +156,9 @@ public final class TokenRotation implements Endpoint {
 
     private void take(ServerToken fresh) {
         if (!fresh.hasPassword(token.password())) {
-            new FormerTokens(serverFolder).add(token.password());
+            new FormerTokens(serverDirectory).add(token.password());
         }
-        AtomicFile.write(serverFolder.resolve("token"), fresh.secureForm() + "\n", "rw-------");
+        AtomicFile.write(serverDirectory.resolve("token"), fresh.secureForm() + "\n", "rw-------");
         token = fresh;
         LOG.atInfo().log("the server token was rotated");
     }

@@ -33,7 +33,7 @@ class CaRotationTest {
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final InstantSource clock = InstantSource.fixed(NOW);
     private EmbeddedStore store;
@@ -44,9 +44,9 @@ class CaRotationTest {
 
     @BeforeEach
     void twoServersOfOneStore() throws IOException {
-        store = EmbeddedStore.open(EngineConfig.in(folder.resolve("store")), new SingleMemberLog(), clock);
-        first = folder.resolve("first");
-        second = folder.resolve("second");
+        store = EmbeddedStore.open(EngineConfig.in(directory.resolve("store")), new SingleMemberLog(), clock);
+        first = directory.resolve("first");
+        second = directory.resolve("second");
         ServerCertificates.open(first.resolve("tls"), clock);
         new BootstrapFiles(second).write(new BootstrapFiles(first).read());
         atFirst = new CaRotation(first, store, () -> "secret", clock);
@@ -167,7 +167,7 @@ class CaRotationTest {
     void aServerThatJoinsLaterAlreadyHasTheNewCas() throws IOException {
         put(successorOfServerCa(), "");
         StagedCaRotation.takeOver(first, first.resolve("agent"), NOW);
-        Path third = folder.resolve("third");
+        Path third = directory.resolve("third");
         new BootstrapFiles(third).write(new BootstrapFiles(first).read());
 
         new CaRotation(third, store, () -> "secret", clock).look();
@@ -188,7 +188,7 @@ class CaRotationTest {
 
     @Test
     void aCaThatIsNotCrossSignedRequiresForce() throws IOException {
-        Path strange = folder.resolve("strange");
+        Path strange = directory.resolve("strange");
         CertificateAuthority.openOrCreate(strange, "server-ca", "k3s-server-ca", clock);
         ObjectNode document = document(
                 "ServerCA",

@@ -16,8 +16,8 @@ class NumericTokenCorrectionTest {
     @AutoClose
     private final SingleServer server;
 
-    NumericTokenCorrectionTest(@TempDir Path folder) {
-        server = new SingleServer(folder);
+    NumericTokenCorrectionTest(@TempDir Path directory) {
+        server = new SingleServer(directory);
     }
 
     /** The bootstrap data stored under this password. */

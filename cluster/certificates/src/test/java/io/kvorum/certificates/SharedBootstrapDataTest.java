@@ -23,7 +23,7 @@ class SharedBootstrapDataTest {
     private static final String AUTHORITY = "tls/server-ca.crt";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EmbeddedStore store;
     private Path first;
@@ -31,9 +31,9 @@ class SharedBootstrapDataTest {
 
     @BeforeEach
     void anEmptyDatastore() {
-        store = EmbeddedStore.open(EngineConfig.in(folder.resolve("store")), new SingleMemberLog(), () -> NOW);
-        first = folder.resolve("first");
-        second = folder.resolve("second");
+        store = EmbeddedStore.open(EngineConfig.in(directory.resolve("store")), new SingleMemberLog(), () -> NOW);
+        first = directory.resolve("first");
+        second = directory.resolve("second");
     }
 
     @AfterEach

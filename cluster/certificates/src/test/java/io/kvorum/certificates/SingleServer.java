@@ -14,19 +14,19 @@ import java.util.List;
 final class SingleServer implements AutoCloseable {
     private static final String CA = "-----BEGIN CERTIFICATE-----\n";
 
-    final Path folder;
+    final Path directory;
     final EmbeddedStore store;
 
-    SingleServer(Path folder) {
-        this.folder = folder;
+    SingleServer(Path directory) {
+        this.directory = directory;
         var clock = InstantSource.fixed(Instant.parse("2026-03-01T12:00:00Z"));
-        store = EmbeddedStore.open(EngineConfig.in(folder.resolve("store")), new SingleMemberLog(), clock);
-        ServerCertificates.open(folder.resolve("tls"), clock);
+        store = EmbeddedStore.open(EngineConfig.in(directory.resolve("store")), new SingleMemberLog(), clock);
+        ServerCertificates.open(directory.resolve("tls"), clock);
     }
 
     /** Starts the server with this password configured, and returns the token that it uses. */
     ServerToken startWith(String password) {
-        return TokenFiles.ensure(folder, password, CA);
+        return TokenFiles.ensure(directory, password, CA);
     }
 
     /** The token with this password, regardless of the server's files. */
@@ -35,7 +35,7 @@ final class SingleServer implements AutoCloseable {
     }
 
     TokenRotation rotation(ServerToken token) {
-        return new TokenRotation(folder, store, List::of, token);
+        return new TokenRotation(directory, store, List::of, token);
     }
 
     @Override

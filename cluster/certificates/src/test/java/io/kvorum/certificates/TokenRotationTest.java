@@ -14,8 +14,8 @@ class TokenRotationTest {
     @AutoClose
     private final SingleServer server;
 
-    TokenRotationTest(@TempDir Path folder) {
-        server = new SingleServer(folder);
+    TokenRotationTest(@TempDir Path directory) {
+        server = new SingleServer(directory);
     }
 
     private void rotate(String from, String to) throws IOException {
@@ -30,7 +30,7 @@ class TokenRotationTest {
 
         assertThat(server.startWith("first").password()).isEqualTo("third");
         assertThat(server.startWith("second").password()).isEqualTo("third");
-        assertThat(server.folder.resolve("token")).content().endsWith("::server:third\n");
+        assertThat(server.directory.resolve("token")).content().endsWith("::server:third\n");
     }
 
     @Test
@@ -46,6 +46,6 @@ class TokenRotationTest {
     void formerTokensAreNotKeptInClearText() throws IOException {
         rotate("first", "second");
 
-        assertThat(server.folder.resolve("former-tokens")).content().doesNotContain("first");
+        assertThat(server.directory.resolve("former-tokens")).content().doesNotContain("first");
     }
 }

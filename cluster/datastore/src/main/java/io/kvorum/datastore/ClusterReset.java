@@ -50,14 +50,14 @@ public final class ClusterReset {
     private final Request request;
     private final InstantSource clock;
     private final Consumer<String> notes;
-    private final RestoreDirectories folders;
+    private final RestoreDirectories directories;
 
     private ClusterReset(DatastoreSettings config, Request request, InstantSource clock, Consumer<String> notes) {
         this.config = config;
         this.request = request;
         this.clock = clock;
         this.notes = notes;
-        this.folders = new RestoreDirectories(config.serverFolder(), config.agentFolder());
+        this.directories = new RestoreDirectories(config.serverDirectory(), config.agentDirectory());
     }
 
     /**
@@ -79,36 +79,36 @@ public final class ClusterReset {
     }
 
     private void run() throws IOException {
-        if (folders.finish(clock.instant())) {
+        if (directories.finish(clock.instant())) {
             notes.accept("completed an interrupted restore; to start a new restore, run this command again");
             return;
         }
-        if (Files.exists(folders.resetFlag())) {
+        if (Files.exists(directories.resetFlag())) {
             throw new OperatorError(
                     ("the cluster has already been reset: start the server without --cluster-reset, or delete %s to "
                                     + "reset it again")
-                            .formatted(folders.resetFlag()));
+                            .formatted(directories.resetFlag()));
         }
         String wanted = request.snapshot();
-        var storageVersion = new StorageVersion(config.serverFolder());
+        var storageVersion = new StorageVersion(config.serverDirectory());
         if (wanted == null) {
             storageVersion.rejectNewer();
             if (SelectedDatastore.presentFile(config).isPresent()) {
                 notes.accept("migrating the cluster from SQLite to embedded etcd with this server as the only member");
-                new MigrationRequest(config.serverFolder()).order();
-                new DatastoreMigration(config, clock, folders).run();
+                new MigrationRequest(config.serverDirectory()).order();
+                new DatastoreMigration(config, clock, directories).run();
             } else {
-                refuseWithoutMembers();
+                rejectWithoutMembers();
                 request.resetMembership().run();
             }
-            AtomicFile.write(folders.resetFlag(), "", "rw-------");
+            AtomicFile.write(directories.resetFlag(), "", "rw-------");
         } else {
             restore(found(wanted));
             storageVersion.write();
         }
     }
 
-    private void refuseWithoutMembers() {
+    private void rejectWithoutMembers() {
         // An empty data directory selects SQLite, but has nothing to reset yet.
         SelectedDatastore.of(config)
                 .filter(datastore -> datastore.file() == null)
@@ -121,14 +121,14 @@ public final class ClusterReset {
 
     /** If S3 is configured, a name refers to a snapshot there, unless it is the path of a local file. */
     private Path found(String wanted) {
-        Path folder = request.snapshots().folder();
+        Path directory = request.snapshots().directory();
         boolean isInBucket = BucketDownload.isAddress(wanted)
                 || (request.snapshots().isForS3() && !Files.isRegularFile(Path.of(wanted)));
         return isInBucket
                 ? new BucketDownload(request.snapshots().s3(), notes)
-                        .fetch(wanted, folder)
+                        .fetch(wanted, directory)
                         .file()
-                : new LocalSnapshots(folder, notes).find(wanted);
+                : new LocalSnapshots(directory, notes).find(wanted);
     }
 
     private void restore(Path file) throws IOException {
@@ -140,9 +140,9 @@ public final class ClusterReset {
                             seen.status().revision().value(),
                             seen.objectCount(),
                             seen.nodes().size()));
-            Optional<String> password = ServerPassword.fitting(seen, config.serverFolder(), config.token());
+            Optional<String> password = ServerPassword.fitting(seen, config.serverDirectory(), config.token());
             Optional<String> authorities = authorities(seen, password);
-            Path restoring = folders.begin();
+            Path restoring = directories.begin();
             authorities.ifPresent(
                     text -> AtomicFile.write(restoring.resolve(RestoreDirectories.AUTHORITIES), text, "rw-------"));
             password.ifPresent(
@@ -151,8 +151,8 @@ public final class ClusterReset {
             SelectedDatastore.presentFile(config)
                     .ifPresent(replaced -> DatastoreMigration.replace(replaced, restoring));
         }
-        folders.complete();
-        folders.finish(clock.instant());
+        directories.complete();
+        directories.finish(clock.instant());
     }
 
     private void write(Path snapshot, Path restoring) {
@@ -180,7 +180,7 @@ public final class ClusterReset {
      * @throws OperatorError if they are encrypted with another token, or if neither the snapshot nor this host has CAs
      */
     private Optional<String> authorities(Inspection seen, Optional<String> password) {
-        Path present = config.serverFolder().resolve("tls/server-ca.key");
+        Path present = config.serverDirectory().resolve("tls/server-ca.key");
         return switch (SnapshotBootstrapData.open(seen, password)) {
             case SnapshotBootstrapData.Opened opened -> Optional.of(opened.document());
             case SnapshotBootstrapData.Absent _ -> {

@@ -12,16 +12,16 @@ import java.nio.file.Path;
  * A file that records which datastore a server uses, if the data directory does not show it. Without it, a server that lost its
  * endpoint, for example in a reinstallation, would create a new cluster and delete the old cluster's pods. Not thread-safe.
  *
- * @param serverFolder {@code <data-dir>/server}
+ * @param serverDirectory {@code <data-dir>/server}
  */
-public record DatastoreMarkerFile(Path serverFolder) {
+public record DatastoreMarkerFile(Path serverDirectory) {
     private Path file() {
-        return serverFolder.resolve("db/server/datastore");
+        return serverDirectory.resolve("db/server/datastore");
     }
 
     /** K3s's default {@code state.db} needs no record. */
     public void write(SelectedDatastore datastore) {
-        if (Datastore.defaultIn(serverFolder).file().equals(datastore.file())) {
+        if (Datastore.defaultIn(serverDirectory).file().equals(datastore.file())) {
             delete();
         } else {
             AtomicFile.write(file(), datastore.name() + "\n", "rw-------");
@@ -38,11 +38,11 @@ public record DatastoreMarkerFile(Path serverFolder) {
 
     /** @throws OperatorError if the data directory shows that the server belonged to a cluster, so the empty datastore is the wrong one */
     public void rejectEmpty(SelectedDatastore datastore) {
-        Path tls = serverFolder.resolve("tls");
+        Path tls = serverDirectory.resolve("tls");
         // Kvorum creates db/server before the CAs.
         boolean ranK3s = datastore.isShared()
                 && Files.exists(tls.resolve("server-ca.crt"))
-                && !Files.exists(serverFolder.resolve("db/server"));
+                && !Files.exists(serverDirectory.resolve("db/server"));
         if (Files.exists(file()) || ranK3s) {
             throw new OperatorError(
                     ("%s holds no cluster, but this server belongs to one. Check the host, database and schema in"
@@ -52,7 +52,7 @@ public record DatastoreMarkerFile(Path serverFolder) {
     }
 
     /** @throws OperatorError if another datastore is recorded */
-    void refuseNewCluster() {
+    void rejectNewCluster() {
         if (!Files.exists(file())) {
             return;
         }

@@ -43,17 +43,17 @@ public final class DatastoreMigration {
 
     private final DatastoreSettings config;
     private final InstantSource clock;
-    private final RestoreDirectories folders;
+    private final RestoreDirectories directories;
 
-    public DatastoreMigration(DatastoreSettings config, InstantSource clock, RestoreDirectories folders) {
+    public DatastoreMigration(DatastoreSettings config, InstantSource clock, RestoreDirectories directories) {
         this.config = config;
         this.clock = clock;
-        this.folders = folders;
+        this.directories = directories;
     }
 
     /** Migrates if necessary. Afterwards, the data is in this server's embedded etcd. */
     public void run() {
-        var changeOver = new MigrationRequest(config.serverFolder());
+        var changeOver = new MigrationRequest(config.serverDirectory());
         Optional<SelectedDatastore> source = SelectedDatastore.toMove(config);
         changeOver.begin(clock.instant());
         try {
@@ -71,17 +71,17 @@ public final class DatastoreMigration {
         PortProbe.requireFree(config.peer());
         LOG.atInfo().addKeyValue("from", source.name()).log("migrating the cluster to embedded etcd");
         try (Store store = source.opening().open(clock)) {
-            new SharedBootstrapData(store, config.serverFolder(), config.agentFolder())
+            new SharedBootstrapData(store, config.serverDirectory(), config.agentDirectory())
                     .take(config.token(), clock.instant());
             var mark = new MigrationGuard(store, config);
             Optional<Fence> soleUse =
                     source.isShared() ? Optional.of(mark.awaitSoleUse(ELECTION_TIMEOUT)) : Optional.empty();
-            Path restoring = folders.begin();
+            Path restoring = directories.begin();
             StoreCopy.Copied copied =
                     StoreCopy.into(restoring.resolve("member/state"), store, store instanceof SqlStore);
             if (copied.keys() == 0) {
-                folders.discard();
-                new DatastoreMarkerFile(config.serverFolder()).rejectEmpty(source);
+                directories.discard();
+                new DatastoreMarkerFile(config.serverDirectory()).rejectEmpty(source);
                 LOG.atInfo().addKeyValue("from", source.name()).log("no data to migrate, creating a new cluster");
                 return;
             }
@@ -91,9 +91,9 @@ public final class DatastoreMigration {
                 replace(file, restoring);
             }
             soleUse.ifPresent(mark::write);
-            folders.complete();
-            folders.finish(clock.instant());
-            new DatastoreMarkerFile(config.serverFolder()).delete();
+            directories.complete();
+            directories.finish(clock.instant());
+            new DatastoreMarkerFile(config.serverDirectory()).delete();
             LOG.atInfo()
                     .addKeyValue("from", source.name())
                     .addKeyValue("keys", copied.keys())
@@ -114,19 +114,19 @@ public final class DatastoreMigration {
     }
 
     /** True if a migration or restore was interrupted before it renamed the SQLite file. */
-    static boolean isFileDue(Path serverFolder) {
-        return Files.exists(StoreOrigin.storeFolder(serverFolder).resolve(MARK));
+    static boolean isFileDue(Path serverDirectory) {
+        return Files.exists(StoreOrigin.storeDirectory(serverDirectory).resolve(MARK));
     }
 
     /** Also renames the journal files, which hold the latest changes or the undo data of an interrupted transaction. */
     private void setFileAside() {
-        Path mark = StoreOrigin.storeFolder(config.serverFolder()).resolve(MARK);
+        Path mark = StoreOrigin.storeDirectory(config.serverDirectory()).resolve(MARK);
         if (!Files.exists(mark)) {
             return;
         }
         try {
             Path file = Path.of(Files.readString(mark));
-            Path folder = Objects.requireNonNull(file.getParent());
+            Path directory = Objects.requireNonNull(file.getParent());
             for (String part : List.of("-journal", "-wal", "-shm", "")) {
                 Path each = file.resolveSibling(file.getFileName() + part);
                 if (Files.exists(each)) {
@@ -134,7 +134,7 @@ public final class DatastoreMigration {
                     Files.move(each, aside, StandardCopyOption.ATOMIC_MOVE);
                 }
             }
-            Directories.sync(folder);
+            Directories.sync(directory);
             Files.delete(mark);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot rename the migrated SQLite file", e);

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a server's configuration that selects its datastore. Immutable.
  *
- * @param serverFolder {@code <data-dir>/server}
- * @param agentFolder {@code <data-dir>/agent}
+ * @param serverDirectory {@code <data-dir>/server}
+ * @param agentDirectory {@code <data-dir>/agent}
  * @param peer the address at which other etcd members reach this server
  * @param isInit true if {@code --cluster-init} is set
  * @param joins true if {@code --server} is set
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param quotaBytes the size limit of SQLite; parsed only when a SQLite file is opened
  */
 public record DatastoreSettings(
-        Path serverFolder,
-        Path agentFolder,
+        Path serverDirectory,
+        Path agentDirectory,
         String nodeName,
         InetSocketAddress peer,
         DatastoreFlags flags,
@@ -31,6 +31,6 @@ public record DatastoreSettings(
     /** Hides the token and the endpoint's credentials. */
     @Override
     public String toString() {
-        return "DatastoreSettings[" + serverFolder + "]";
+        return "DatastoreSettings[" + serverDirectory + "]";
     }
 }

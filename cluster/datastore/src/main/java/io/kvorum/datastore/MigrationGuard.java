@@ -108,6 +108,6 @@ public final class MigrationGuard {
     }
 
     private Path file() {
-        return config.serverFolder().resolve("db/server/migration");
+        return config.serverDirectory().resolve("db/server/migration");
     }
 }

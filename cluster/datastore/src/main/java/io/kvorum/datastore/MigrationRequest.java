@@ -34,12 +34,12 @@ public final class MigrationRequest {
     private final Path failure;
     private volatile boolean isOrdered;
 
-    /** @param serverFolder {@code <data-dir>/server} */
-    public MigrationRequest(Path serverFolder) {
-        Path folder = serverFolder.resolve("db/server");
-        this.order = folder.resolve("change-over");
-        this.attempt = folder.resolve("change-over-begun");
-        this.failure = folder.resolve("change-over-failed");
+    /** @param serverDirectory {@code <data-dir>/server} */
+    public MigrationRequest(Path serverDirectory) {
+        Path directory = serverDirectory.resolve("db/server");
+        this.order = directory.resolve("change-over");
+        this.attempt = directory.resolve("change-over-begun");
+        this.failure = directory.resolve("change-over-failed");
         this.isOrdered = Files.exists(order) || Files.exists(attempt);
     }
 

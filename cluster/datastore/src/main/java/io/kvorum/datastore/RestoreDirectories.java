@@ -29,21 +29,21 @@ public final class RestoreDirectories {
 
     static final String TOKEN = "token";
 
-    private final Path serverFolder;
-    private final Path agentFolder;
+    private final Path serverDirectory;
+    private final Path agentDirectory;
     private final Path db;
     private final Runnable afterStep;
 
-    public RestoreDirectories(Path serverFolder, Path agentFolder) {
-        this(serverFolder, agentFolder, () -> {});
+    public RestoreDirectories(Path serverDirectory, Path agentDirectory) {
+        this(serverDirectory, agentDirectory, () -> {});
     }
 
     /** @param afterStep runs after every change on disk; tests throw from it to simulate a power loss */
-    public RestoreDirectories(Path serverFolder, Path agentFolder, Runnable afterStep) {
+    public RestoreDirectories(Path serverDirectory, Path agentDirectory, Runnable afterStep) {
         this.afterStep = afterStep;
-        this.serverFolder = serverFolder;
-        this.agentFolder = agentFolder;
-        this.db = serverFolder.resolve("db");
+        this.serverDirectory = serverDirectory;
+        this.agentDirectory = agentDirectory;
+        this.db = serverDirectory.resolve("db");
     }
 
     Path resetFlag() {
@@ -120,19 +120,19 @@ public final class RestoreDirectories {
             return;
         }
         byte[] document = Files.readAllBytes(staged);
-        ServerCaStore.replace(serverFolder, agentFolder, document, now, afterStep);
-        new EncryptionFiles(serverFolder).keepOnlyIfIn(document);
+        ServerCaStore.replace(serverDirectory, agentDirectory, document, now, afterStep);
+        new EncryptionFiles(serverDirectory).keepOnlyIfIn(document);
         Files.delete(staged);
         afterStep.run();
     }
 
     private void takeToken(Path restored) throws IOException {
         Path staged = restored.resolve(TOKEN);
-        Path authority = serverFolder.resolve("tls/server-ca.crt");
+        Path authority = serverDirectory.resolve("tls/server-ca.crt");
         if (Files.exists(staged) && Files.exists(authority)) {
             String hash = ServerToken.hash(Files.readString(authority));
             var token = new ServerToken(hash, "server", Files.readString(staged).strip());
-            AtomicFile.write(serverFolder.resolve("token"), token.secureForm() + "\n", "rw-------");
+            AtomicFile.write(serverDirectory.resolve("token"), token.secureForm() + "\n", "rw-------");
             afterStep.run();
             Files.delete(staged);
             afterStep.run();

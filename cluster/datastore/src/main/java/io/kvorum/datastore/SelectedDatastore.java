@@ -51,13 +51,13 @@ public record SelectedDatastore(
     }
 
     private static Optional<SelectedDatastore> otherThanEtcd(DatastoreSettings config) {
-        Path server = config.serverFolder();
+        Path server = config.serverDirectory();
         boolean isNamed = !config.flags().endpoint().isEmpty();
         if (hasEtcd(server)) {
             rejectSecondCluster(server);
             if (isNamed) {
                 LOG.atWarn()
-                        .addKeyValue("folder", StoreOrigin.storeFolder(server))
+                        .addKeyValue("folder", StoreOrigin.storeDirectory(server))
                         .log("ignoring --datastore-endpoint because this server already uses embedded etcd");
             }
             return Optional.empty();
@@ -66,7 +66,7 @@ public record SelectedDatastore(
             return Optional.empty();
         }
         if (!isNamed) {
-            new DatastoreMarkerFile(server).refuseNewCluster();
+            new DatastoreMarkerFile(server).rejectNewCluster();
         }
         if (config.isInit()) {
             return Optional.empty();
@@ -83,7 +83,7 @@ public record SelectedDatastore(
             return false;
         }
         Optional<Path> own = presentFile(config)
-                .filter(_ -> Files.exists(config.serverFolder().resolve("db/server/cluster-id")));
+                .filter(_ -> Files.exists(config.serverDirectory().resolve("db/server/cluster-id")));
         own.ifPresent(file -> LOG.atWarn()
                 .addKeyValue("file", file)
                 .log("ignoring --server because this server has its own cluster in SQLite; to join another cluster, "
@@ -100,13 +100,14 @@ public record SelectedDatastore(
             throw new OperatorError(
                     ("this server has two clusters, one in %s and one in %s, as after running an older release."
                                     + " Move the one that you do not want out of that directory")
-                            .formatted(file, StoreOrigin.storeFolder(server)));
+                            .formatted(file, StoreOrigin.storeDirectory(server)));
         }
     }
 
     /** True if the cluster's data is on this host, in embedded etcd or SQLite. */
     public static boolean hasLocalData(DatastoreSettings config) {
-        return StoreOrigin.hasLog(config.serverFolder()) || (presentFile(config).isPresent() && !joins(config));
+        return StoreOrigin.hasLog(config.serverDirectory())
+                || (presentFile(config).isPresent() && !joins(config));
     }
 
     private static boolean hasEtcd(Path server) {
@@ -115,18 +116,18 @@ public record SelectedDatastore(
 
     /** Returns true if a migration from this file to embedded etcd was requested. */
     private boolean isLeft(DatastoreSettings config) {
-        return file != null && Files.exists(file) && new MigrationRequest(config.serverFolder()).isOrdered();
+        return file != null && Files.exists(file) && new MigrationRequest(config.serverDirectory()).isOrdered();
     }
 
     /** Returns the SQLite file at K3s's default path, if it exists. */
     private static Optional<SelectedDatastore> fileOf(DatastoreSettings config) {
-        Datastore.Sqlite present = Datastore.defaultIn(config.serverFolder());
+        Datastore.Sqlite present = Datastore.defaultIn(config.serverDirectory());
         return Files.exists(present.file()) ? Optional.of(of(present, config)) : Optional.empty();
     }
 
     /** Returns the SQLite file that holds the cluster; empty if another kind of datastore does. */
     static Optional<Path> presentFile(DatastoreSettings config) {
-        return hasEtcd(config.serverFolder())
+        return hasEtcd(config.serverDirectory())
                 ? Optional.empty()
                 : (config.flags().endpoint().isEmpty() ? fileOf(config) : Optional.of(named(config)))
                         .map(SelectedDatastore::file)
@@ -135,7 +136,7 @@ public record SelectedDatastore(
 
     /** Returns the datastore to migrate to a new embedded etcd, if any. */
     public static Optional<SelectedDatastore> toMove(DatastoreSettings config) {
-        if (hasEtcd(config.serverFolder()) || joins(config)) {
+        if (hasEtcd(config.serverDirectory()) || joins(config)) {
             return Optional.empty();
         }
         if (!config.isInit()) {
@@ -147,11 +148,11 @@ public record SelectedDatastore(
     }
 
     private static SelectedDatastore named(DatastoreSettings config) {
-        return Datastore.parse(config.flags(), config.serverFolder())
+        return Datastore.parse(config.flags(), config.serverDirectory())
                 .map(datastore -> of(datastore, config))
                 .orElseGet(() -> {
                     ExternalEtcdConfig etcd =
-                            outsideEtcdConfig(config.flags(), config.serverFolder(), config.nodeName());
+                            outsideEtcdConfig(config.flags(), config.serverDirectory(), config.nodeName());
                     return new SelectedDatastore(
                             "external etcd",
                             true,
@@ -161,13 +162,13 @@ public record SelectedDatastore(
                 });
     }
 
-    private static ExternalEtcdConfig outsideEtcdConfig(DatastoreFlags flags, Path serverFolder, String node) {
+    private static ExternalEtcdConfig outsideEtcdConfig(DatastoreFlags flags, Path serverDirectory, String node) {
         return ExternalEtcdConfig.of(
                 flags.endpoint(),
                 new ExternalEtcdConfig.TlsFiles(
-                        path(flags.caFile(), serverFolder),
-                        path(flags.certFile(), serverFolder),
-                        path(flags.keyFile(), serverFolder)),
+                        path(flags.caFile(), serverDirectory),
+                        path(flags.certFile(), serverDirectory),
+                        path(flags.keyFile(), serverDirectory)),
                 node);
     }
 
@@ -176,8 +177,8 @@ public record SelectedDatastore(
         return SqlSettings.DEFAULT.withQuotaBytes(config.quotaBytes().get().orElse(SqlSettings.NO_QUOTA));
     }
 
-    private static @Nullable Path path(String text, Path serverFolder) {
-        return text.isEmpty() ? null : serverFolder.resolve(text);
+    private static @Nullable Path path(String text, Path serverDirectory) {
+        return text.isEmpty() ? null : serverDirectory.resolve(text);
     }
 
     private static SelectedDatastore of(Datastore datastore, DatastoreSettings config) {

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * The file {@code db/version}: the format of the data directory, and the release that last started on it. Releases of formats 1 and 2
  * wrote no such file. Used under the data directory's lock.
  *
- * @param serverFolder {@code <data-dir>/server}
+ * @param serverDirectory {@code <data-dir>/server}
  */
-public record StorageVersion(Path serverFolder) {
+public record StorageVersion(Path serverDirectory) {
     private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
     private static final int SUPPORTED = 3;
     private static final Pattern LINE = Pattern.compile("(\\d{1,9}) (.*)");
@@ -40,7 +40,7 @@ public record StorageVersion(Path serverFolder) {
             throw new OperatorError(
                     ("%s wrote the data in %s with storage version %s, and this release supports up to %d."
                                     + " Install that release again, or roll back with --cluster-reset --cluster-reset-restore-path")
-                            .formatted(found.group(2), serverFolder, found.group(1), SUPPORTED));
+                            .formatted(found.group(2), serverDirectory, found.group(1), SUPPORTED));
         }
     }
 
@@ -78,6 +78,6 @@ public record StorageVersion(Path serverFolder) {
     }
 
     private Path file() {
-        return serverFolder.resolve("db/version");
+        return serverDirectory.resolve("db/version");
     }
 }

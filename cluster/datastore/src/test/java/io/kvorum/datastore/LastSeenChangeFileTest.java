@@ -15,13 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LastSeenChangeFileTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void corruptFileIsIgnored() throws IOException {
-        Path file = Files.write(folder.resolve("newest-change"), new byte[] {(byte) 0xff, 0, 0});
+        Path file = Files.write(directory.resolve("newest-change"), new byte[] {(byte) 0xff, 0, 0});
 
-        try (SqlStore store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system())) {
+        try (SqlStore store =
+                SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system())) {
             Revision before = store.readBarrier();
             new LastSeenChangeFile(file, store).confirm();
             assertThat(store.readBarrier()).isEqualTo(before);

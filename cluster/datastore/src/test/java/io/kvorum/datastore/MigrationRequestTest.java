@@ -12,17 +12,17 @@ class MigrationRequestTest {
     private static final long MIB = 1L << 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void requestAllowsOneAttemptAndAFailureDelaysTheNext() {
-        var first = new MigrationRequest(folder);
+        var first = new MigrationRequest(directory);
         first.order();
-        assertThat(new MigrationRequest(folder).isOrdered()).isTrue();
+        assertThat(new MigrationRequest(directory).isOrdered()).isTrue();
         first.begin(NOW);
         first.failed(NOW);
 
-        var next = new MigrationRequest(folder);
+        var next = new MigrationRequest(directory);
         assertThat(next.isOrdered()).isFalse();
         assertThat(next.obstacle(NOW.plusSeconds(1), 1000 * MIB, MIB))
                 .get()
@@ -34,15 +34,15 @@ class MigrationRequestTest {
 
     @Test
     void attemptInterruptedByAPowerLossIsRepeatedOnce() {
-        var first = new MigrationRequest(folder);
+        var first = new MigrationRequest(directory);
         first.order();
         first.begin(NOW);
 
-        var second = new MigrationRequest(folder);
+        var second = new MigrationRequest(directory);
         assertThat(second.isOrdered()).isTrue();
         second.begin(NOW);
 
-        var third = new MigrationRequest(folder);
+        var third = new MigrationRequest(directory);
         assertThat(third.isOrdered()).isFalse();
         assertThat(third.obstacle(NOW.plusSeconds(1), 1000 * MIB, MIB)).isPresent();
         assertThat(third.obstacle(NOW.plus(MigrationRequest.PAUSE), 1000 * MIB, MIB))
@@ -51,7 +51,7 @@ class MigrationRequestTest {
 
     @Test
     void insufficientDiskSpaceIsAnObstacle() {
-        var changeOver = new MigrationRequest(folder);
+        var changeOver = new MigrationRequest(directory);
 
         assertThat(changeOver.obstacle(NOW, 1000 * MIB, 600 * MIB))
                 .get()

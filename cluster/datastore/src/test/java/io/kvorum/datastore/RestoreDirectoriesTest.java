@@ -17,12 +17,12 @@ class RestoreDirectoriesTest {
     @TempDir
     private Path server;
 
-    private RestoreDirectories folders;
+    private RestoreDirectories directories;
     private Path db;
 
     @BeforeEach
     void oldStore() throws IOException {
-        folders = new RestoreDirectories(server, server.resolve("agent"));
+        directories = new RestoreDirectories(server, server.resolve("agent"));
         db = server.resolve("db");
         Files.createDirectories(db.resolve("etcd"));
         Files.writeString(db.resolve("etcd/name"), "old");
@@ -30,24 +30,24 @@ class RestoreDirectoriesTest {
 
     @Test
     void interruptedIncompleteRestoreKeepsTheOldDataAndCanBeRepeated() throws IOException {
-        Files.writeString(folders.begin().resolve("half"), "x");
+        Files.writeString(directories.begin().resolve("half"), "x");
 
-        assertThat(folders.finish(NOW)).isFalse();
+        assertThat(directories.finish(NOW)).isFalse();
         assertThat(db.resolve("etcd/name")).hasContent("old");
         assertThat(db.resolve("etcd-restoring")).doesNotExist();
-        assertThat(folders.begin()).isEmptyDirectory();
-        assertThat(folders.resetFlag()).doesNotExist();
+        assertThat(directories.begin()).isEmptyDirectory();
+        assertThat(directories.resetFlag()).doesNotExist();
     }
 
     @Test
     void completeRestoreIsAppliedAtTheNextStart() throws IOException {
         restored();
 
-        assertThat(folders.finish(NOW)).isTrue();
+        assertThat(directories.finish(NOW)).isTrue();
         assertThat(db.resolve("etcd/name")).hasContent("new");
         assertThat(db.resolve("etcd-old-1770638400/name")).hasContent("old");
-        assertThat(folders.resetFlag()).exists();
-        assertThat(folders.finish(NOW)).isFalse();
+        assertThat(directories.resetFlag()).exists();
+        assertThat(directories.finish(NOW)).isFalse();
     }
 
     @Test
@@ -55,7 +55,7 @@ class RestoreDirectoriesTest {
         restored();
         Files.move(db.resolve("etcd"), db.resolve("etcd-old-1770638400"));
 
-        assertThat(folders.finish(NOW)).isTrue();
+        assertThat(directories.finish(NOW)).isTrue();
         assertThat(db.resolve("etcd/name")).hasContent("new");
         assertThat(db.resolve("etcd-old-1770638400/name")).hasContent("old");
     }
@@ -63,9 +63,9 @@ class RestoreDirectoriesTest {
     @Test
     void twoRestoresInOneSecondKeepBothOldStores() throws IOException {
         restored();
-        folders.finish(NOW);
+        directories.finish(NOW);
         restored();
-        folders.finish(NOW);
+        directories.finish(NOW);
 
         assertThat(db.resolve("etcd-old-1770638400/name")).hasContent("old");
         assertThat(db.resolve("etcd-old-1770638401/name")).hasContent("new");
@@ -77,14 +77,14 @@ class RestoreDirectoriesTest {
         Files.writeString(server.resolve("tls/server-ca.crt"), "old authority");
         Files.createDirectories(server.resolve("agent"));
         Files.writeString(server.resolve("agent/client-kubelet.crt"), "of the old authority");
-        Path restoring = folders.begin();
+        Path restoring = directories.begin();
         Files.writeString(
                 restoring.resolve(RestoreDirectories.AUTHORITIES),
                 "{\"ServerCA\":{\"Content\":\"bmV3\"},\"ServerCAKey\":{\"Content\":\"a2V5\"}}");
         Files.writeString(restoring.resolve(RestoreDirectories.TOKEN), "secret");
-        folders.complete();
+        directories.complete();
 
-        folders.finish(NOW);
+        directories.finish(NOW);
 
         assertThat(server.resolve("tls/server-ca.crt")).hasContent("new");
         assertThat(server.resolve("tls/server-ca.key")).hasContent("key");
@@ -98,9 +98,9 @@ class RestoreDirectoriesTest {
         Files.createDirectories(server.resolve("cred"));
         Files.writeString(server.resolve("cred/encryption-config.json"), "of later");
         Files.writeString(server.resolve("cred/encryption-state.json"), "reencrypt_finished-1");
-        Files.writeString(folders.begin().resolve(RestoreDirectories.AUTHORITIES), document);
-        folders.complete();
-        folders.finish(NOW);
+        Files.writeString(directories.begin().resolve(RestoreDirectories.AUTHORITIES), document);
+        directories.complete();
+        directories.finish(NOW);
     }
 
     @Test
@@ -161,23 +161,23 @@ class RestoreDirectoriesTest {
     }
 
     /** @return true if the restore finished */
-    private static boolean restore(RestoreDirectories folders) throws IOException {
-        Path restoring = folders.begin();
+    private static boolean restore(RestoreDirectories directories) throws IOException {
+        Path restoring = directories.begin();
         Files.writeString(restoring.resolve("name"), "new");
         Files.writeString(
                 restoring.resolve(RestoreDirectories.AUTHORITIES),
                 "{\"ServerCA\":{\"Content\":\"bmV3\"},\"ServerCAKey\":{\"Content\":\"a2V5\"}}");
         Files.writeString(restoring.resolve(RestoreDirectories.TOKEN), "secret");
         try {
-            folders.complete();
-            return folders.finish(NOW);
+            directories.complete();
+            return directories.finish(NOW);
         } catch (IllegalStateException e) {
             return false;
         }
     }
 
     private void restored() throws IOException {
-        Files.writeString(folders.begin().resolve("name"), "new");
-        folders.complete();
+        Files.writeString(directories.begin().resolve("name"), "new");
+        directories.complete();
     }
 }

@@ -23,19 +23,19 @@ public final class Addons implements ServerComponent {
     private final Manifests manifests;
 
     /**
-     * @param folder {@code <data-dir>/server/manifests}
+     * @param directory {@code <data-dir>/server/manifests}
      * @param disabled the names of directories, and of files without their extension, that are not applied
      * @param definitions additional CustomResourceDefinitions in YAML, which manifests may use from the first start
      */
     public Addons(
-            Path folder,
+            Path directory,
             Set<String> disabled,
             List<String> definitions,
             ClusterApi api,
             EventRecorder events,
             InstantSource clock) {
         var cluster = new Api(api);
-        var files = new ManifestDirectory(folder, disabled, SETTLED);
+        var files = new ManifestDirectory(directory, disabled, SETTLED);
         this.manifests = new Manifests(
                 files,
                 new K3sCrdInstaller(cluster, definitions),

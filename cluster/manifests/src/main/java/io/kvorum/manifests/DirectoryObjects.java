@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The objects of all files in the manifests directory. Stateless. */
-record DirectoryObjects(ManifestDirectory folder, ManifestApi cluster, InstantSource clock) {
+record DirectoryObjects(ManifestDirectory directory, ManifestApi cluster, InstantSource clock) {
     /**
      * Reads all files.
      *
@@ -22,8 +22,8 @@ record DirectoryObjects(ManifestDirectory folder, ManifestApi cluster, InstantSo
     Optional<Set<String>> identities() throws IOException {
         var paths = new ApiPaths(cluster);
         Set<String> identities = new HashSet<>();
-        for (Path path : folder.files()) {
-            Optional<ManifestFile> file = folder.read(path, clock.instant());
+        for (Path path : directory.files()) {
+            Optional<ManifestFile> file = directory.read(path, clock.instant());
             if (file.isEmpty()) {
                 return Optional.empty();
             }

@@ -28,14 +28,14 @@ final class ManifestApplier {
 
     private final ManifestApi cluster;
     private final AddonObjects addons;
-    private final DirectoryObjects folder;
+    private final DirectoryObjects directory;
     private final Listener listener;
     /** The last reported failure of each file, so that it is not repeated. */
     private final Map<Path, String> failures = new HashMap<>();
 
-    ManifestApplier(ManifestApi cluster, DirectoryObjects folder, Listener listener) {
+    ManifestApplier(ManifestApi cluster, DirectoryObjects directory, Listener listener) {
         this.cluster = cluster;
-        this.folder = folder;
+        this.directory = directory;
         this.addons = new AddonObjects(cluster);
         this.listener = listener;
     }
@@ -53,7 +53,7 @@ final class ManifestApplier {
             failures.remove(file.path());
             return isDone;
         } catch (IOException | RuntimeException e) {
-            refuse(file.path(), name, addon, String.valueOf(e.getMessage()));
+            reject(file.path(), name, addon, String.valueOf(e.getMessage()));
             return false;
         }
     }
@@ -110,7 +110,7 @@ final class ManifestApplier {
         if (others.isEmpty()) {
             return true;
         }
-        Optional<Set<String>> held = folder.identities();
+        Optional<Set<String>> held = directory.identities();
         if (held.isEmpty()) {
             return false;
         }
@@ -130,7 +130,7 @@ final class ManifestApplier {
     }
 
     /** Reports that the file could not be applied, unless the same failure was reported last. */
-    void refuse(Path file, String name, @Nullable Addon addon, String reason) {
+    void reject(Path file, String name, @Nullable Addon addon, String reason) {
         if (reason.equals(failures.put(file, reason))) {
             return;
         }

@@ -32,7 +32,7 @@ final class ManifestDirectory {
     private static final int LARGEST_BYTES = 3 << 20;
     private static final int DEEPEST = 16;
 
-    private final Path folder;
+    private final Path directory;
     private final Set<String> leftOut;
     private final Duration settled;
 
@@ -40,27 +40,27 @@ final class ManifestDirectory {
      * @param leftOut names without extensions, as in {@code --disable}
      * @param settled a file that changed more recently may still be being written
      */
-    ManifestDirectory(Path folder, Set<String> leftOut, Duration settled) {
-        this.folder = folder;
+    ManifestDirectory(Path directory, Set<String> leftOut, Duration settled) {
+        this.directory = directory;
         this.leftOut = Set.copyOf(leftOut);
         this.settled = settled;
     }
 
     void make() throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
     }
 
     /** The files to apply, sorted by path. */
     List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
-        addFrom(folder, files, new HashSet<>());
+        addFrom(directory, files, new HashSet<>());
         return files.stream().sorted().toList();
     }
 
     /** @param seen the real paths of visited directories, so that link cycles are harmless */
     private void addFrom(Path place, List<Path> files, Set<Path> seen) throws IOException {
         try {
-            if (place.getNameCount() - folder.getNameCount() >= DEEPEST || !seen.add(place.toRealPath())) {
+            if (place.getNameCount() - directory.getNameCount() >= DEEPEST || !seen.add(place.toRealPath())) {
                 return;
             }
             for (Path entry : entries(place)) {
@@ -95,7 +95,7 @@ final class ManifestDirectory {
             String name = objectName(baseName(file));
             @Nullable Addon addon = known.get(name);
             if (taken.contains(name) || (addon != null && !addon.isOf(file))) {
-                name = objectName(folder.relativize(file).toString());
+                name = objectName(directory.relativize(file).toString());
             }
             taken.add(name);
             names.put(file, name);
@@ -145,7 +145,7 @@ final class ManifestDirectory {
 
     /** @param path a current or former file of this server, or a file of another server */
     boolean isLeftOut(Path path) {
-        Path own = path.startsWith(folder) ? folder.relativize(path) : path.getFileName();
+        Path own = path.startsWith(directory) ? directory.relativize(path) : path.getFileName();
         Path parent = own.getParent();
         return leftOut.contains(baseName(path))
                 || (parent != null

@@ -24,7 +24,7 @@ final class Manifests implements AutoCloseable {
     /** The first retry delay is the polling interval divided by this. */
     private static final int FIRST_RETRY = 60;
 
-    private final ManifestDirectory folder;
+    private final ManifestDirectory directory;
     private final K3sCrdInstaller definitions;
     private final AddonObjects addons;
     private final ManifestApplier application;
@@ -35,18 +35,18 @@ final class Manifests implements AutoCloseable {
     private final Map<Path, String> settled = new HashMap<>();
 
     private boolean isDisabledGone;
-    private @Nullable String folderFailure;
+    private @Nullable String directoryFailure;
     private @Nullable Thread thread;
 
     /** @param look the polling interval */
     Manifests(
-            ManifestDirectory folder,
+            ManifestDirectory directory,
             K3sCrdInstaller definitions,
             AddonObjects addons,
             ManifestApplier application,
             Duration look,
             InstantSource clock) {
-        this.folder = folder;
+        this.directory = directory;
         this.definitions = definitions;
         this.addons = addons;
         this.application = application;
@@ -79,25 +79,25 @@ final class Manifests implements AutoCloseable {
     /** @return false if a retry is needed */
     private boolean lookAtAll() {
         try {
-            folder.make();
+            directory.make();
             if (!definitions.areServed()) {
                 return false;
             }
             Map<String, Addon> known = addons.all();
             boolean isAllDone = removeDisabled(known);
-            List<Path> files = folder.files();
-            for (Map.Entry<Path, String> file : folder.addons(files, known).entrySet()) {
+            List<Path> files = directory.files();
+            for (Map.Entry<Path, String> file : directory.addons(files, known).entrySet()) {
                 isAllDone &= closing.getCount() == 0 || lookAt(file.getKey(), file.getValue(), known);
             }
             settled.keySet().retainAll(files);
-            folderFailure = null;
+            directoryFailure = null;
             return isAllDone;
         } catch (IOException | RuntimeException e) {
             String reason = String.valueOf(e.getMessage());
-            if (!reason.equals(folderFailure)) {
+            if (!reason.equals(directoryFailure)) {
                 LOG.atWarn().addKeyValue("reason", reason).log("failed to reconcile the manifests");
             }
-            folderFailure = reason;
+            directoryFailure = reason;
             return false;
         }
     }
@@ -107,7 +107,7 @@ final class Manifests implements AutoCloseable {
         if (!isDisabledGone) {
             List<Addon> disabled = known.values().stream()
                     .filter(addon ->
-                            folder.isLeftOut(Path.of(addon.source().isEmpty() ? addon.name() : addon.source())))
+                            directory.isLeftOut(Path.of(addon.source().isEmpty() ? addon.name() : addon.source())))
                     .filter(addon -> !K3sManifests.broughtBy(addon))
                     .toList();
             List<Addon> removed = disabled.stream().filter(application::remove).toList();
@@ -121,9 +121,9 @@ final class Manifests implements AutoCloseable {
         @Nullable Addon addon = known.get(name);
         @Nullable ManifestFile file;
         try {
-            file = folder.read(path, clock.instant()).orElse(null);
+            file = directory.read(path, clock.instant()).orElse(null);
         } catch (IOException e) {
-            application.refuse(path, name, addon, String.valueOf(e.getMessage()));
+            application.reject(path, name, addon, String.valueOf(e.getMessage()));
             return false;
         }
         if (file == null) {

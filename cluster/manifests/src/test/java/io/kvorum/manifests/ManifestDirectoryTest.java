@@ -19,10 +19,10 @@ class ManifestDirectoryTest {
     private Path place;
 
     private List<String> found() throws IOException {
-        Path folder = place.resolve("manifests");
-        return new ManifestDirectory(folder, Set.of(), Duration.ZERO)
+        Path directory = place.resolve("manifests");
+        return new ManifestDirectory(directory, Set.of(), Duration.ZERO)
                 .files().stream()
-                        .map(file -> folder.relativize(file).toString())
+                        .map(file -> directory.relativize(file).toString())
                         .toList();
     }
 
@@ -70,9 +70,9 @@ class ManifestDirectoryTest {
     @Test
     void aRecentlyWrittenFileIsTreatedAsIncomplete() throws IOException {
         Path file = file("manifests/fresh.yaml");
-        var folder = new ManifestDirectory(file.getParent(), Set.of(), Duration.ofSeconds(5));
-        assertThat(folder.read(file, Instant.now())).isEmpty();
-        assertThat(folder.read(file, Instant.now().plusSeconds(6))).isPresent();
+        var directory = new ManifestDirectory(file.getParent(), Set.of(), Duration.ofSeconds(5));
+        assertThat(directory.read(file, Instant.now())).isEmpty();
+        assertThat(directory.read(file, Instant.now().plusSeconds(6))).isPresent();
     }
 
     @Test
@@ -80,8 +80,8 @@ class ManifestDirectoryTest {
         file("manifests/My_Shop.yaml");
         file("manifests/a.yaml");
         file("manifests/below/a.yaml");
-        Path folder = place.resolve("manifests");
-        var manifests = new ManifestDirectory(folder, Set.of(), Duration.ZERO);
+        Path directory = place.resolve("manifests");
+        var manifests = new ManifestDirectory(directory, Set.of(), Duration.ZERO);
         assertThat(manifests.addons(manifests.files(), Map.of()).values())
                 .containsExactly("my-shop", "a", "below-a.yaml");
     }

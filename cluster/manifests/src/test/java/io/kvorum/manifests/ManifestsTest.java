@@ -42,15 +42,15 @@ class ManifestsTest {
         servers.clear();
     }
 
-    private Path folder() {
+    private Path directory() {
         return place.resolve("manifests");
     }
 
     private void start(String... leftOut) {
-        start(folder(), leftOut);
+        start(directory(), leftOut);
     }
 
-    private void start(Path folder, String... leftOut) {
+    private void start(Path directory, String... leftOut) {
         var listener = new ManifestApplier.Listener() {
             @Override
             public void applied(Addon addon, String message) {
@@ -62,7 +62,7 @@ class ManifestsTest {
                 told.add("failed " + addon.name() + ": " + message);
             }
         };
-        var files = new ManifestDirectory(folder, Set.of(leftOut), Duration.ZERO);
+        var files = new ManifestDirectory(directory, Set.of(leftOut), Duration.ZERO);
         var server = new Manifests(
                 files,
                 new K3sCrdInstaller(cluster, List.of()),
@@ -108,14 +108,14 @@ class ManifestsTest {
     @Test
     void aFileIsAppliedAgainWhenItChangesAndItsObjectsOutliveIt() throws IOException {
         start();
-        await(() -> Files.isDirectory(folder()));
+        await(() -> Files.isDirectory(directory()));
         write("below/settings.yml", settings("a", "1"));
         await(() -> cluster.value("a").equals("1"));
 
         write("below/settings.yml", settings("a", "2"));
         await(() -> cluster.value("a").equals("2"));
 
-        Files.delete(folder().resolve("below/settings.yml"));
+        Files.delete(directory().resolve("below/settings.yml"));
         write("other.json", "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"c\"}}");
         await(() -> told.contains("applied other"));
         assertThat(cluster.value("a")).isEqualTo("2");
@@ -146,7 +146,7 @@ class ManifestsTest {
                 ---
                 %s""".formatted(settings("beside", "1")));
         write("c.yaml", settings("away", "1"));
-        cluster.refused = SETTINGS.formatted("default", "away");
+        cluster.rejected = SETTINGS.formatted("default", "away");
 
         start();
 
@@ -159,7 +159,7 @@ class ManifestsTest {
                 .anySatisfy(text -> assertThat(text).startsWith("failed c: ").contains("no quorum"));
         assertThat(cluster.value("beside")).isEqualTo("1");
 
-        cluster.refused = "";
+        cluster.rejected = "";
         await(() -> told.contains("applied c"));
         assertThat(told).hasSize(4);
     }
@@ -239,7 +239,7 @@ class ManifestsTest {
         write("a.yaml", settings("first", "1"));
         start();
         await(() -> told.contains("applied a"));
-        Files.delete(folder().resolve("a.yaml"));
+        Files.delete(directory().resolve("a.yaml"));
 
         write("below/a.yaml", settings("second", "1") + "---\n" + settings("third", "1"));
         await(() -> told.contains("applied below-a.yaml"));
@@ -330,7 +330,7 @@ class ManifestsTest {
 
         ObjectNode addon = cluster.objects.get(ADDON.formatted("coredns"));
         assertThat(addon.at("/spec/source").asString())
-                .isEqualTo(folder().resolve("coredns.yaml").toString());
+                .isEqualTo(directory().resolve("coredns.yaml").toString());
         assertThat(addon.at("/spec/checksum").asString()).hasSize(64);
         assertThat(addon.at("/metadata/annotations/addon.k3s.cattle.io~1gvks").asString())
                 .isEqualTo("/v1, Kind=ConfigMap");
@@ -366,7 +366,7 @@ class ManifestsTest {
 
     /** Writes the file atomically. */
     private void write(String name, String text) throws IOException {
-        Path file = folder().resolve(name);
+        Path file = directory().resolve(name);
         Files.createDirectories(file.getParent());
         Files.move(Files.writeString(place.resolve("new"), text), file, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -397,7 +397,7 @@ class ManifestsTest {
 
         private final List<String> deleted = new CopyOnWriteArrayList<>();
 
-        private volatile String refused = "";
+        private volatile String rejected = "";
         private volatile String ending = "";
 
         @Override
@@ -432,7 +432,7 @@ class ManifestsTest {
 
         @Override
         public ObjectNode apply(String path, ObjectNode object) throws IOException {
-            if (path.equals(refused)) {
+            if (path.equals(rejected)) {
                 throw new IOException("the store has no quorum");
             }
             if (path.equals(ending)) {

@@ -37,7 +37,7 @@ final class ApiServerRecords implements ApiServerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerRecords.class);
     private static final String PREFIX = ApiServerLeases.PREFIX;
     private static final Duration EVERY = Duration.ofSeconds(5);
-    private static final int MOST_UNCHANGED_LOOKS = 3;
+    private static final int MAX_UNCHANGED_LOOKS = 3;
 
     private final Store store;
     private final String address;
@@ -104,7 +104,7 @@ final class ApiServerRecords implements ApiServerAddresses {
             Sighting before = sightings.get(other);
             int unchanged =
                     before != null && before.modified().equals(item.modified()) ? before.unchangedLooks() + 1 : 0;
-            if (unchanged <= MOST_UNCHANGED_LOOKS) {
+            if (unchanged <= MAX_UNCHANGED_LOOKS) {
                 found.put(other, new Sighting(item.modified(), item.value(), unchanged));
             } else {
                 delete(item);

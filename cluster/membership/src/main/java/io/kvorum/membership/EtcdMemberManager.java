@@ -5,7 +5,7 @@ import io.kvorum.engine.member.Members;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.StoreMembers;
-import io.kvorum.supervisor.StoreMembers.JoinRefused;
+import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,7 +58,7 @@ public final class EtcdMemberManager implements StoreMembers {
     public List<StoreMember> join(String nodeName, StoreMember newcomer) {
         try {
             if (!turn.tryAcquire(ENTRY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new JoinRefused("other servers are joining; try again", false);
+                throw new JoinRejected("other servers are joining; try again", false);
             }
             try {
                 takeIn(nodeName, newcomer);
@@ -68,9 +68,9 @@ public final class EtcdMemberManager implements StoreMembers {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new JoinRefused("this server is shutting down; try another server", false);
+            throw new JoinRejected("this server is shutting down; try another server", false);
         } catch (StoreException e) {
-            throw new JoinRefused("cannot change the membership now: " + e.getMessage(), false);
+            throw new JoinRejected("cannot change the membership now: " + e.getMessage(), false);
         }
     }
 
@@ -90,7 +90,7 @@ public final class EtcdMemberManager implements StoreMembers {
             members.promote(id);
         }
         if (!members.awaitVote(id, ENTRY_LIMIT)) {
-            throw new JoinRefused(
+            throw new JoinRejected(
                     "member %s at %s has not caught up within %d s; is its port 2380 open to the other servers?"
                             .formatted(id, newcomer.peerUrls(), ENTRY_LIMIT.toSeconds()),
                     false);
@@ -107,7 +107,7 @@ public final class EtcdMemberManager implements StoreMembers {
             boolean isSameAddress = member.peerUrls().stream().anyMatch(newcomer.peerUrls()::contains);
             boolean isSameNode = nodeOf(member.name()).equals(nodeName);
             if (isSameNode && !isSameAddress && answers(member)) {
-                throw new JoinRefused(
+                throw new JoinRejected(
                         "a server named %s is already running as member %s at %s: start this one with another --node-name, "
                                         .formatted(nodeName, member.id(), member.peerUrls())
                                 + "or stop that one if this host replaces it",

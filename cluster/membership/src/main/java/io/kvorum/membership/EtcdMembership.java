@@ -16,14 +16,14 @@ import java.util.function.Consumer;
 
 /** Membership for embedded etcd: admits joining servers and records the addresses of the others. */
 public final class EtcdMembership implements ClusterMembership {
-    private final Path serverFolder;
+    private final Path serverDirectory;
     private final EmbeddedStore store;
     private final MemberIdentity self;
     private final ShutdownStack parts = new ShutdownStack();
 
-    /** @param serverFolder {@code <data-dir>/server} */
-    public EtcdMembership(Path serverFolder, EmbeddedStore store, MemberIdentity self) {
-        this.serverFolder = serverFolder;
+    /** @param serverDirectory {@code <data-dir>/server} */
+    public EtcdMembership(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
+        this.serverDirectory = serverDirectory;
         this.store = store;
         this.self = self;
     }
@@ -40,7 +40,7 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public void start() {
-        parts.started("known servers", new KnownServersFile(serverFolder, store, self));
+        parts.started("known servers", new KnownServersFile(serverDirectory, store, self));
     }
 
     @Override

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings with which a server joins a cluster.
  *
- * @param folder {@code <data-dir>/server}
+ * @param directory {@code <data-dir>/server}
  * @param server a server of the cluster; null to use the last known servers
  * @param token null to use the token on disk
  * @param agentToken null if agents join with the server token
  * @param critical the flags that must match on all servers
  */
 public record JoinSettings(
-        Path folder,
+        Path directory,
         @Nullable URI server,
         @Nullable String token,
         @Nullable String agentToken,
@@ -29,6 +29,6 @@ public record JoinSettings(
     /** Hides the tokens. */
     @Override
     public String toString() {
-        return "JoinSettings[%s, %s]".formatted(folder, server);
+        return "JoinSettings[%s, %s]".formatted(directory, server);
     }
 }

@@ -28,20 +28,20 @@ public final class KnownServersFile implements AutoCloseable {
     private final MemberIdentity self;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    public KnownServersFile(Path serverFolder, EmbeddedStore store, MemberIdentity self) {
-        this.file = in(serverFolder);
+    public KnownServersFile(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
+        this.file = in(serverDirectory);
         this.store = store;
         this.self = self;
         Thread.ofVirtual().name("known-servers").start(this::run);
     }
 
-    static Path in(Path serverFolder) {
-        return serverFolder.resolve("cluster");
+    static Path in(Path serverDirectory) {
+        return serverDirectory.resolve("cluster");
     }
 
     /** The other servers last known, such as {@code https://10.0.0.2:6443}; empty for a single server. */
-    static List<URI> lastKnownServers(Path serverFolder) {
-        Path file = in(serverFolder);
+    static List<URI> lastKnownServers(Path serverDirectory) {
+        Path file = in(serverDirectory);
         try {
             return Files.exists(file)
                     ? Files.readAllLines(file).stream()

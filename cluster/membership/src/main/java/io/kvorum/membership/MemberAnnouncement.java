@@ -20,7 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
  * </pre>
  */
 public record MemberAnnouncement(long clusterId, MemberId member, InetSocketAddress address) {
-    static final int MOST_BYTES = 256;
+    static final int MAX_BYTES = 256;
     private static final String MAGIC = "kvorum-member-1";
     private static final String ALGORITHM = "HmacSHA256";
 

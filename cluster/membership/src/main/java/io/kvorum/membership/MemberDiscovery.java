@@ -129,7 +129,7 @@ public final class MemberDiscovery implements AutoCloseable {
     }
 
     private void hear(DatagramSocket from) {
-        byte[] room = new byte[MemberAnnouncement.MOST_BYTES];
+        byte[] room = new byte[MemberAnnouncement.MAX_BYTES];
         while (closing.getCount() > 0) {
             var packet = new DatagramPacket(room, room.length);
             try {

@@ -23,10 +23,10 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
      *
      * @param joined the cluster to join; null for the one on disk, or a new one
      */
-    public static MemberIdentity ensure(Path etcdFolder, String nodeName, @Nullable Long joined) {
-        Path nameFile = etcdFolder.resolve("name");
-        Path idFile = etcdFolder.resolve("member-id");
-        Path clusterFile = etcdFolder.resolve("cluster-id");
+    public static MemberIdentity ensure(Path etcdDirectory, String nodeName, @Nullable Long joined) {
+        Path nameFile = etcdDirectory.resolve("name");
+        Path idFile = etcdDirectory.resolve("member-id");
+        Path clusterFile = etcdDirectory.resolve("cluster-id");
         try {
             if (Files.exists(clusterFile) && (joined == null || joined == hex(clusterFile))) {
                 return new MemberIdentity(
@@ -54,11 +54,11 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
     }
 
     /** Keeps the member's identity, and takes the cluster ID from its log, by which the other members recognize it. */
-    public MemberIdentity movedTo(long cluster, Path etcdFolder) {
+    public MemberIdentity movedTo(long cluster, Path etcdDirectory) {
         if (cluster == clusterId) {
             return this;
         }
-        AtomicFile.write(etcdFolder.resolve("cluster-id"), "%016x%n".formatted(cluster), "rw-------");
+        AtomicFile.write(etcdDirectory.resolve("cluster-id"), "%016x%n".formatted(cluster), "rw-------");
         return new MemberIdentity(id, name, cluster);
     }
 

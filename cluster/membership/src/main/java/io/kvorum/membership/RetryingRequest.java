@@ -58,11 +58,11 @@ public final class RetryingRequest {
                 return request.send();
             } catch (IOException failure) {
                 reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-            } catch (SupervisorRejected refusal) {
-                if (!refusal.isPassing()) {
-                    throw refusal;
+            } catch (SupervisorRejected rejection) {
+                if (!rejection.isPassing()) {
+                    throw rejection;
                 }
-                reason = String.valueOf(refusal.getMessage());
+                reason = String.valueOf(rejection.getMessage());
             }
             if (!reason.equals(last) || System.nanoTime() - told > SAY_AGAIN.toNanos()) {
                 told = System.nanoTime();

@@ -58,7 +58,7 @@ public final class ServerJoin {
         if (settings.server() != null) {
             return retrying(CONTACT_LIMIT, "reach the cluster at " + servers, () -> contactAnyOf(settings, tokens));
         }
-        String otherwise = "to create a new cluster instead, delete " + KnownServersFile.in(settings.folder());
+        String otherwise = "to create a new cluster instead, delete " + KnownServersFile.in(settings.directory());
         LOG.atWarn()
                 .addKeyValue("servers", servers)
                 .log("this server's datastore is missing, rejoining its cluster; " + otherwise);
@@ -83,11 +83,12 @@ public final class ServerJoin {
                         .orElse(null)
                 : token;
         if (pinning != null) {
-            KnownServersFile.lastKnownServers(settings.folder()).forEach(server -> tokens.putIfAbsent(server, pinning));
+            KnownServersFile.lastKnownServers(settings.directory())
+                    .forEach(server -> tokens.putIfAbsent(server, pinning));
         }
         if (tokens.isEmpty()) {
             throw new OperatorError("the token does not match this server's token in %s; start with that token"
-                    .formatted(settings.folder().resolve("token")));
+                    .formatted(settings.directory().resolve("token")));
         }
         return tokens;
     }
@@ -116,10 +117,11 @@ public final class ServerJoin {
     private static ServerJoin contact(JoinSettings settings, URI server, ServerToken token) throws IOException {
         TrustedCluster cluster = TrustedCluster.find(server, token);
         try (SupervisorClient client = cluster.client()) {
-            refuseOtherSettings(settings, cluster.token(), json(client.get("/v1-k3s/config", Map.of())));
+            rejectOtherSettings(settings, cluster.token(), json(client.get("/v1-k3s/config", Map.of())));
             JsonNode info = json(client.get("/db/info", Map.of()));
-            new BootstrapFiles(settings.folder()).write(client.get("/v1-k3s/server-bootstrap", Map.of()));
-            AtomicFile.write(settings.folder().resolve("token"), cluster.token().secureForm() + "\n", "rw-------");
+            new BootstrapFiles(settings.directory()).write(client.get("/v1-k3s/server-bootstrap", Map.of()));
+            AtomicFile.write(
+                    settings.directory().resolve("token"), cluster.token().secureForm() + "\n", "rw-------");
             return new ServerJoin(
                     cluster, Long.parseUnsignedLong(info.path("clusterID").asString(""), 16));
         }
@@ -141,7 +143,7 @@ public final class ServerJoin {
     }
 
     private static Optional<ServerToken> tokenOnDisk(JoinSettings settings) {
-        Path file = settings.folder().resolve("token");
+        Path file = settings.directory().resolve("token");
         try {
             String text = Files.exists(file) ? Files.readString(file) : "";
             return text.isBlank() ? Optional.empty() : Optional.of(ServerToken.parse(text));
@@ -150,7 +152,7 @@ public final class ServerJoin {
         }
     }
 
-    private static void refuseOtherSettings(JoinSettings settings, ServerToken token, JsonNode told) {
+    private static void rejectOtherSettings(JoinSettings settings, ServerToken token, JsonNode told) {
         JsonNode theirs = told.path(ClusterSettings.CRITICAL);
         List<String> differing = new ArrayList<>();
         if (isOtherAgentToken(settings, token, told)) {

@@ -19,13 +19,13 @@ public enum StoreOrigin {
     private static final String MARK = "has-voted";
 
     /**
-     * @param serverFolder {@code <data-dir>/server}
+     * @param serverDirectory {@code <data-dir>/server}
      * @param isToldToJoin true if the configuration names a server to join
      */
-    public static StoreOrigin of(Path serverFolder, boolean isToldToJoin) {
-        boolean joins = isToldToJoin || hasKnownServers(serverFolder);
-        boolean hasLog = hasLog(serverFolder);
-        boolean hasVoted = Files.exists(storeFolder(serverFolder).resolve(MARK));
+    public static StoreOrigin of(Path serverDirectory, boolean isToldToJoin) {
+        boolean joins = isToldToJoin || hasKnownServers(serverDirectory);
+        boolean hasLog = hasLog(serverDirectory);
+        boolean hasVoted = Files.exists(storeDirectory(serverDirectory).resolve(MARK));
         // an interrupted join resumes
         if (hasLog && (hasVoted || !joins)) {
             return DISK;
@@ -34,35 +34,35 @@ public enum StoreOrigin {
     }
 
     /** Returns true if this disk has an embedded etcd. */
-    public static boolean hasLog(Path serverFolder) {
-        return isFilled(storeFolder(serverFolder).resolve("member/wal"));
+    public static boolean hasLog(Path serverDirectory) {
+        return isFilled(storeDirectory(serverDirectory).resolve("member/wal"));
     }
 
     /** Returns true if this server was part of a multi-server embedded etcd cluster. */
-    public static boolean hasKnownServers(Path serverFolder) {
-        return !KnownServersFile.lastKnownServers(serverFolder).isEmpty();
+    public static boolean hasKnownServers(Path serverDirectory) {
+        return !KnownServersFile.lastKnownServers(serverDirectory).isEmpty();
     }
 
     /** From now on, the store on this disk is used regardless of the flags. */
-    public static void markVoted(Path storeFolder) {
-        Path mark = storeFolder.resolve(MARK);
+    public static void markVoted(Path storeDirectory) {
+        Path mark = storeDirectory.resolve(MARK);
         if (!Files.exists(mark)) {
             AtomicFile.write(mark, "", "rw-------");
         }
     }
 
-    public static Path storeFolder(Path serverFolder) {
-        return serverFolder.resolve("db/etcd");
+    public static Path storeDirectory(Path serverDirectory) {
+        return serverDirectory.resolve("db/etcd");
     }
 
-    private static boolean isFilled(Path folder) {
-        if (!Files.isDirectory(folder)) {
+    private static boolean isFilled(Path directory) {
+        if (!Files.isDirectory(directory)) {
             return false;
         }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             return entries.iterator().hasNext();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + folder, e);
+            throw new UncheckedIOException("cannot read " + directory, e);
         }
     }
 }

@@ -31,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class SupervisorClient implements AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(20);
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
 
     private final List<URI> servers;
     private final Map<String, String> credentials;
@@ -119,7 +119,7 @@ public final class SupervisorClient implements AutoCloseable {
 
     private static byte[] answer(URI asked, HttpResponse<InputStream> response) throws IOException {
         try (InputStream in = response.body()) {
-            byte[] body = in.readNBytes(MOST_BYTES);
+            byte[] body = in.readNBytes(MAX_BYTES);
             if (response.statusCode() / 100 != 2) {
                 throw new SupervisorRejected(
                         response.statusCode(), "%s (%d): %s".formatted(asked, response.statusCode(), message(body)));

@@ -34,7 +34,7 @@ public final class UnreachableMembers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UnreachableMembers.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
     /** Longer than a new server needs to register its Node and address. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Duration REPEAT = Duration.ofHours(12);
 
@@ -118,7 +118,7 @@ public final class UnreachableMembers implements AutoCloseable {
     private void suspect(ClusterMember member) {
         Instant now = clock.instant();
         Suspicion suspicion = suspicions.computeIfAbsent(member.id(), _ -> new Suspicion(now, Instant.MIN));
-        boolean isDue = !suspicion.since().plus(PATIENCE).isAfter(now)
+        boolean isDue = !suspicion.since().plus(TIMEOUT).isAfter(now)
                 && suspicion.told().isBefore(now.minus(REPEAT));
         if (isDue) {
             suspicions.put(member.id(), new Suspicion(suspicion.since(), now));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ApiServerLeasesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void announce(EmbeddedStore store, String address, LeaseId lease) {
         var key = Key.of("/registry/masterleases/" + address);
@@ -33,7 +33,8 @@ class ApiServerLeasesTest {
     @Test
     void aMigratedRecordWithoutALeaseIsNotARunningServer() {
         LeaseId lease = new LeaseId(7);
-        try (var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
+        try (var store =
+                EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system())) {
             assertThat(store.leases().grant(lease, 600, AuthCheck.ANYONE)).isPositive();
             announce(store, "10.0.0.2", lease);
             announce(store, "10.0.0.3", LeaseId.NONE);

@@ -23,7 +23,7 @@ class ApiServerRecordsTest {
     private static final MemberIdentity SECOND = new MemberIdentity(new MemberId(2), "shop-b-89abcdef", 1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EmbeddedStore store;
     private ApiServerRecords first;
@@ -31,7 +31,7 @@ class ApiServerRecordsTest {
 
     @BeforeEach
     void twoServersOfOneDatastore() {
-        store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system());
+        store = EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system());
         first = new ApiServerRecords(store, "10.0.0.1", FIRST);
         second = new ApiServerRecords(store, "10.0.0.2", SECOND);
     }

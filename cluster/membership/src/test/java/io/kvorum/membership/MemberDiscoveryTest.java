@@ -62,7 +62,7 @@ class MemberDiscoveryTest {
     @Test
     void aTamperedAnnouncementIsIgnored() {
         byte[] good = announcement(CLUSTER, 2, "10.0.0.2").sealed(SECRET);
-        assertThat(good.length).isLessThan(MemberAnnouncement.MOST_BYTES);
+        assertThat(good.length).isLessThan(MemberAnnouncement.MAX_BYTES);
         for (int at = 0; at < good.length; at++) {
             byte[] changed = good.clone();
             changed[at] ^= 1;

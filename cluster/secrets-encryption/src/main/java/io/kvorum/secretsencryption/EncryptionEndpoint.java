@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class EncryptionEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionEndpoint.class);
-    private static final int MOST_BYTES = 1 << 16;
+    private static final int MAX_BYTES = 1 << 16;
 
     private final SecretsAtRest secrets;
     private final ServerKeyReports servers;
@@ -65,9 +65,9 @@ final class EncryptionEndpoint {
     }
 
     void change(Exchange exchange) throws IOException {
-        byte[] body = exchange.body().readNBytes(MOST_BYTES + 1);
-        if (body.length > MOST_BYTES) {
-            answer(exchange, 413, "the body is longer than %d bytes".formatted(MOST_BYTES));
+        byte[] body = exchange.body().readNBytes(MAX_BYTES + 1);
+        if (body.length > MAX_BYTES) {
+            answer(exchange, 413, "the body is longer than %d bytes".formatted(MAX_BYTES));
             return;
         }
         String asked = "";

@@ -22,9 +22,9 @@ public final class EncryptionFiles {
     private final Path configuration;
     private final Path mark;
 
-    public EncryptionFiles(Path serverFolder) {
-        this.configuration = serverFolder.resolve("cred/encryption-config.json");
-        this.mark = serverFolder.resolve("cred/encryption-state.json");
+    public EncryptionFiles(Path serverDirectory) {
+        this.configuration = serverDirectory.resolve("cred/encryption-config.json");
+        this.mark = serverDirectory.resolve("cred/encryption-state.json");
     }
 
     /**

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class EncryptionKeys {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionKeys.class);
     /** The number of rotations in one process's lifetime after which old events can still be decrypted. */
-    private static final int MOST_FORMER = 16;
+    private static final int MAX_FORMER = 16;
 
     private final EncryptionState state;
     private final EncryptionConfiguration former;
@@ -42,7 +42,7 @@ final class EncryptionKeys {
                 .filter(key -> next.configuration().keys().stream()
                         .noneMatch(other -> other.prefix().equals(key.prefix())))
                 .forEach(kept::add);
-        former.keys().stream().limit(MOST_FORMER).forEach(kept::add);
+        former.keys().stream().limit(MAX_FORMER).forEach(kept::add);
         return new EncryptionKeys(next, new EncryptionConfiguration(true, kept));
     }
 

@@ -37,7 +37,7 @@ final class KeyRotation implements AutoCloseable {
     private final SecretsAtRest secrets;
     private final ServerKeyReports servers;
     private final Optional<EncryptionConfiguration.Provider> wanted;
-    private final Duration patience;
+    private final Duration timeout;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final Semaphore turn = new Semaphore(1);
@@ -45,21 +45,21 @@ final class KeyRotation implements AutoCloseable {
 
     /**
      * @param wanted the provider for new keys; empty for that of the current key
-     * @param patience the time to wait for all servers to receive a change
+     * @param timeout the time to wait for all servers to receive a change
      */
     KeyRotation(
             Store store,
             SecretsAtRest secrets,
             ServerKeyReports servers,
             Optional<EncryptionConfiguration.Provider> wanted,
-            Duration patience,
+            Duration timeout,
             InstantSource clock,
             RandomGenerator random) {
         this.store = store;
         this.secrets = secrets;
         this.servers = servers;
         this.wanted = wanted;
-        this.patience = patience;
+        this.timeout = timeout;
         this.clock = clock;
         this.random = random;
     }
@@ -113,7 +113,7 @@ final class KeyRotation implements AutoCloseable {
     private void finishInBackground(EncryptionState active, boolean keepsKeys) {
         try {
             finish(active, keepsKeys || !active.configuration().isOn());
-            servers.settle(secrets.state(), patience);
+            servers.settle(secrets.state(), timeout);
         } catch (KeyChangeRejected | StoreException e) {
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
@@ -163,7 +163,7 @@ final class KeyRotation implements AutoCloseable {
     }
 
     private void switchTo(EncryptionState now, boolean writesPlain) {
-        servers.await(now, patience);
+        servers.await(now, timeout);
         EncryptionState active = secrets.change(
                 now, now.configuration().writingPlain(writesPlain), RotationStage.REENCRYPT_ACTIVE, now.before());
         finish(active, true);
@@ -199,7 +199,7 @@ final class KeyRotation implements AutoCloseable {
 
     private void awaitServers(EncryptionState now, boolean isForced) {
         if (!isForced) {
-            servers.await(now, patience);
+            servers.await(now, timeout);
         }
     }
 
@@ -248,7 +248,7 @@ final class KeyRotation implements AutoCloseable {
         takeTurn();
         try {
             change.run();
-            servers.settle(secrets.state(), patience);
+            servers.settle(secrets.state(), timeout);
         } finally {
             turn.release();
         }

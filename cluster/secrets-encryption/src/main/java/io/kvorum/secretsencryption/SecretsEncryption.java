@@ -22,7 +22,7 @@ public final class SecretsEncryption implements ServerComponent {
     static final String CONFIG = "/v1-k3s/encrypt/config";
 
     /** The timeout for a server to adopt new keys. A running server needs half a second. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final SecretsAtRest secrets;
     private final ServerKeyReports servers;
@@ -56,8 +56,8 @@ public final class SecretsEncryption implements ServerComponent {
      * @param isNewCluster true if nothing was ever stored
      * @throws OperatorError if encryption is requested but cannot be enabled
      */
-    public static OnDisk read(Path serverFolder, Optional<String> wanted, boolean isNewCluster) {
-        var files = new EncryptionFiles(serverFolder);
+    public static OnDisk read(Path serverDirectory, Optional<String> wanted, boolean isNewCluster) {
+        var files = new EncryptionFiles(serverDirectory);
         return new OnDisk(files, files.open(wanted.orElse(null), isNewCluster, new SecureRandom()), wanted);
     }
 
@@ -82,7 +82,7 @@ public final class SecretsEncryption implements ServerComponent {
         secrets.catchUp();
         var servers = new ServerKeyReports(store, secrets, new ServerKeyReports.Self(self, node), members);
         var changes = new KeyRotation(
-                store, secrets, servers, disk.wanted.map(EncryptionFiles::provider), PATIENCE, clock, random);
+                store, secrets, servers, disk.wanted.map(EncryptionFiles::provider), TIMEOUT, clock, random);
         servers.start();
         return new SecretsEncryption(secrets, servers, changes);
     }

@@ -23,16 +23,16 @@ public final class SecretsEncryptionClient {
     /** Re-encrypting many Secrets takes time. The server continues after the client times out. */
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    private final Path serverFolder;
+    private final Path serverDirectory;
     private final URI server;
     private final @Nullable String token;
 
     /**
-     * @param serverFolder {@code <data-dir>/server} of a local server
+     * @param serverDirectory {@code <data-dir>/server} of a local server
      * @param token null to use the one in that directory
      */
-    public SecretsEncryptionClient(Path serverFolder, URI server, @Nullable String token) {
-        this.serverFolder = serverFolder;
+    public SecretsEncryptionClient(Path serverDirectory, URI server, @Nullable String token) {
+        this.serverDirectory = serverDirectory;
         this.server = server;
         this.token = token;
     }
@@ -92,7 +92,7 @@ public final class SecretsEncryptionClient {
     }
 
     private SupervisorClient connect() throws IOException {
-        Path file = serverFolder.resolve("token");
+        Path file = serverDirectory.resolve("token");
         if (token == null && !Files.isReadable(file)) {
             throw new OperatorError(
                     ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "

@@ -118,21 +118,21 @@ final class ServerKeyReports implements AutoCloseable {
      *
      * @throws KeyChangeRejected with the names of the servers that do not
      */
-    void await(EncryptionState state, Duration patience) {
-        List<String> missing = missing(state, patience);
+    void await(EncryptionState state, Duration timeout) {
+        List<String> missing = missing(state, timeout);
         if (!missing.isEmpty()) {
             throw new KeyChangeRejected(
                     ("%s has not loaded the current encryption keys after %d s; it may be down or run an older "
                                     + "version. Start it, or remove it from the cluster (kubectl delete node), then run the command "
                                     + "again. No data is lost")
-                            .formatted(String.join(", ", missing), patience.toSeconds()));
+                            .formatted(String.join(", ", missing), timeout.toSeconds()));
         }
     }
 
     /** Waits for all servers after a completed change, so that the status then shows matching hashes. */
-    void settle(EncryptionState state, Duration patience) {
+    void settle(EncryptionState state, Duration timeout) {
         try {
-            List<String> missing = missing(state, patience);
+            List<String> missing = missing(state, timeout);
             if (!missing.isEmpty()) {
                 LOG.atWarn()
                         .addKeyValue("servers", missing)
@@ -145,8 +145,8 @@ final class ServerKeyReports implements AutoCloseable {
         }
     }
 
-    private List<String> missing(EncryptionState state, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    private List<String> missing(EncryptionState state, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         look();
         List<String> missing = behind(state.revision());
         try {

@@ -36,14 +36,14 @@ final class EncryptedCluster implements AutoCloseable {
     private static final String PASSWORD = "secret";
     private static final Key BOOTSTRAP = Key.of(BootstrapCipher.storageKey(PASSWORD));
 
-    private final Path folder;
+    private final Path directory;
     final EmbeddedStore store;
     private final List<ClusterMember> members = new ArrayList<>();
 
     /** A running server process. */
     record RunningServer(
             String name,
-            Path folder,
+            Path directory,
             CrashingStore store,
             SecretsAtRest secrets,
             ServerKeyReports reports,
@@ -53,17 +53,17 @@ final class EncryptedCluster implements AutoCloseable {
         }
 
         String configOnDisk() throws IOException {
-            return Files.readString(folder.resolve("cred/encryption-config.json"));
+            return Files.readString(directory.resolve("cred/encryption-config.json"));
         }
     }
 
     /** @param provider null for a cluster that never had a key */
-    EncryptedCluster(Path folder, String provider) {
-        this.folder = folder;
+    EncryptedCluster(Path directory, String provider) {
+        this.directory = directory;
         this.store = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("store")), new SingleMemberLog(), InstantSource.fixed(NOW));
-        EncryptionState first = new EncryptionFiles(folder.resolve("h1")).open(provider, true, new Random(1));
-        new EncryptionFiles(folder.resolve("h2")).write(first);
+                EngineConfig.in(directory.resolve("store")), new SingleMemberLog(), InstantSource.fixed(NOW));
+        EncryptionState first = new EncryptionFiles(directory.resolve("h1")).open(provider, true, new Random(1));
+        new EncryptionFiles(directory.resolve("h2")).write(first);
         members.add(member(1, "h1"));
         members.add(member(2, "h2"));
         putBootstrapData(first.text());
@@ -102,7 +102,7 @@ final class EncryptedCluster implements AutoCloseable {
     }
 
     RunningServer start(String name, int writes, Optional<EncryptionConfiguration.Provider> wanted) {
-        Path disk = folder.resolve(name);
+        Path disk = directory.resolve(name);
         var random = new Random(7);
         var way = new CrashingStore(store);
         var files = new EncryptionFiles(disk);

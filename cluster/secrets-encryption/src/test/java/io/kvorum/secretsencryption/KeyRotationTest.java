@@ -30,14 +30,14 @@ class KeyRotationTest {
     private static final String SECOND = "AES-CBC aescbckey-2026-03-01T12:00:00Z";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EncryptedCluster cluster;
     private RunningServer h1;
     private RunningServer h2;
 
     private void begin(String provider) {
-        cluster = new EncryptedCluster(folder, provider);
+        cluster = new EncryptedCluster(directory, provider);
         h1 = cluster.start("h1");
         h2 = cluster.start("h2");
     }
@@ -105,9 +105,9 @@ class KeyRotationTest {
             assertThat(server.configOnDisk()).isEqualTo(cluster.configInStore());
             assertThat(server.secrets().state().stage()).isEqualTo(RotationStage.REENCRYPT_FINISHED);
         }
-        assertThat(Files.getPosixFilePermissions(folder.resolve("h2/cred/encryption-config.json")))
+        assertThat(Files.getPosixFilePermissions(directory.resolve("h2/cred/encryption-config.json")))
                 .hasSize(2);
-        assertThat(folder.resolve("h2/cred/encryption-state.json"))
+        assertThat(directory.resolve("h2/cred/encryption-state.json"))
                 .content()
                 .isEqualTo("reencrypt_finished-" + h2.secrets().state().hash());
     }
@@ -152,7 +152,7 @@ class KeyRotationTest {
     void aRotationInterruptedAnywhereKeepsSecretsReadableAndCanResume() throws IOException {
         boolean isCut = true;
         for (int writes = 0; isCut; writes++) {
-            folder = Files.createDirectories(folder.resolve("cut"));
+            directory = Files.createDirectories(directory.resolve("cut"));
             begin("secretbox");
             createAll(3);
             RunningServer dying = cluster.start("h1", writes, Optional.empty());

@@ -31,10 +31,10 @@ class SecretsAtRestTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EncryptionState open(String provider, boolean isNew) {
-        return new EncryptionFiles(folder).open(provider, isNew, new Random(1));
+        return new EncryptionFiles(directory).open(provider, isNew, new Random(1));
     }
 
     private static EncryptionKeys keys(EncryptionConfiguration configuration) {
@@ -60,7 +60,7 @@ class SecretsAtRestTest {
 
     @Test
     void onlySecretsAreEncryptedAndPlainValuesStayReadable() {
-        try (var cluster = new EncryptedCluster(folder, "aescbc")) {
+        try (var cluster = new EncryptedCluster(directory, "aescbc")) {
             SecretsAtRest secrets = cluster.start("h1").secrets();
 
             assertThat(secrets.seal(SECRET, VALUE).value()).isNotEqualTo(VALUE);
@@ -73,7 +73,7 @@ class SecretsAtRestTest {
 
     @Test
     void theKeyIsGeneratedOnceAndReused() throws IOException {
-        Path file = folder.resolve("cred/encryption-config.json");
+        Path file = directory.resolve("cred/encryption-config.json");
         Bytes stored = EncryptionKeys.of(open("secretbox", true)).seal(VALUE, new Random(3));
         String made = Files.readString(file);
 
@@ -84,9 +84,9 @@ class SecretsAtRestTest {
 
     @Test
     void keysOfAClusterThatCameFromK3sAreUsedByTheirNames() throws IOException {
-        Files.createDirectories(folder.resolve("cred"));
-        Files.writeString(folder.resolve("cred/encryption-config.json"), OF_K3S);
-        Files.writeString(folder.resolve("cred/encryption-state.json"), "rotate-0123");
+        Files.createDirectories(directory.resolve("cred"));
+        Files.writeString(directory.resolve("cred/encryption-config.json"), OF_K3S);
+        Files.writeString(directory.resolve("cred/encryption-state.json"), "rotate-0123");
         var old = EncryptionConfiguration.parse("""
                 {"resources":[{"providers":[{"aescbc":{"keys":[
                 {"name":"aescbckey","secret":"ZmVkY2JhOTg3NjU0MzIxMGZlZGNiYTk4NzY1NDMyMTA="}]}}]}]}
@@ -134,7 +134,7 @@ class SecretsAtRestTest {
     void anUndecryptableValueIsUnchanged() {
         Bytes foreign = Bytes.utf8("k8s:enc:kms:v2:vault:whatever");
         Bytes broken = Bytes.utf8("k8s:enc:aescbc:v1:aescbckey:short");
-        try (var cluster = new EncryptedCluster(folder, "aescbc")) {
+        try (var cluster = new EncryptedCluster(directory, "aescbc")) {
             SecretsAtRest secrets = cluster.start("h1").secrets();
 
             assertThat(secrets.open(foreign)).isEqualTo(foreign);
@@ -148,12 +148,12 @@ class SecretsAtRestTest {
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("secrets-encrypt enable");
         assertThatThrownBy(() -> open("rot13", true)).hasMessageContaining("aescbc or secretbox, not \"rot13\"");
-        assertThat(folder.resolve("cred/encryption-config.json")).doesNotExist();
+        assertThat(directory.resolve("cred/encryption-config.json")).doesNotExist();
     }
 
     @Test
     void theStatusUsesK3sWording() {
-        try (var cluster = new EncryptedCluster(folder, "aescbc")) {
+        try (var cluster = new EncryptedCluster(directory, "aescbc")) {
             var h1 = cluster.start("h1");
             assertThat(SecretsEncryptionClient.text(h1.endpoint().status()))
                     .contains("Server Encryption Hashes: h2-00000000 has not reported its hash");
@@ -171,7 +171,7 @@ class SecretsAtRestTest {
 
     @Test
     void invalidRequestsAreRejected() throws IOException {
-        try (var cluster = new EncryptedCluster(folder, "aescbc")) {
+        try (var cluster = new EncryptedCluster(directory, "aescbc")) {
             var h1 = cluster.start("h1");
             cluster.start("h2");
             assertThat(h1.endpoint().routes())

@@ -31,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
  * create. Blocks; not thread-safe.
  */
 final class NamespaceRestore {
-    private static final long MOST_BYTES = 256L << 20;
+    private static final long MAX_BYTES = 256L << 20;
     private static final String BOOTSTRAP = "/bootstrap/";
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
     /** Created first, because other objects depend on them. */
@@ -157,10 +157,10 @@ final class NamespaceRestore {
                 }
                 Bytes before = isDeletion ? alive.remove(key) : alive.put(key, record.value());
                 bytes[0] += (isDeletion ? 0 : record.value().length()) - (before == null ? 0 : before.length());
-                if (bytes[0] > MOST_BYTES) {
+                if (bytes[0] > MAX_BYTES) {
                     throw new SnapshotOperationFailed(
                             "the namespace %s is larger than the %d MiB that can be restored at once"
-                                    .formatted(namespace, MOST_BYTES >> 20));
+                                    .formatted(namespace, MAX_BYTES >> 20));
                 }
             });
         }
@@ -172,11 +172,11 @@ final class NamespaceRestore {
         stored.forEach((key, value) -> {
             ObjectNode object = object(value);
             if (key.equals("/registry/namespaces/" + namespace)) {
-                all.add(new Wanted("/api/v1/namespaces", "namespaces", anew(object)));
+                all.add(new Wanted("/api/v1/namespaces", "namespaces", again(object)));
             } else if (isOf(object, namespace) && isWanted(object)) {
                 String plural = plural(key, namespace);
                 if (!MADE.contains(plural)) {
-                    all.add(new Wanted(collection(object, plural, namespace), plural, anew(object)));
+                    all.add(new Wanted(collection(object, plural, namespace), plural, again(object)));
                 }
             }
         });
@@ -231,7 +231,7 @@ final class NamespaceRestore {
     }
 
     /** The object as a client would first create it. */
-    private static ObjectNode anew(ObjectNode object) {
+    private static ObjectNode again(ObjectNode object) {
         object.remove("status");
         if (object.get("metadata") instanceof ObjectNode metadata) {
             metadata.remove(List.of(

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class ServerBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ServerBucket.class);
     /** Each needs one request. */
-    private static final int MOST_FETCHED = 20;
+    private static final int MAX_FETCHED = 20;
 
     private final SnapshotSettings settings;
     private final String node;
@@ -98,7 +98,7 @@ final class ServerBucket {
         try {
             found.reversed().stream()
                     .filter(each -> !tokenHashes.containsKey(each.location()))
-                    .limit(MOST_FETCHED)
+                    .limit(MAX_FETCHED)
                     .forEach(each -> tokenHashes.put(each.location(), bucket.tokenHash(each.name())));
         } catch (BucketFailure e) {
             LOG.atDebug()

@@ -43,13 +43,13 @@ public final class SnapshotClient {
     }
 
     /**
-     * @param dataFolder the server's data directory, such as {@code /var/lib/rancher/k3s}
+     * @param dataDirectory the server's data directory, such as {@code /var/lib/rancher/k3s}
      * @param token the cluster's token; null for the one in the data directory
      * @throws SnapshotOperationFailed if the CA or the token cannot be read
      */
-    public static SnapshotClient of(Path dataFolder, URI server, @Nullable String token) {
-        Path authority = dataFolder.resolve("server/tls/server-ca.crt");
-        Path tokenFile = dataFolder.resolve("server/token");
+    public static SnapshotClient of(Path dataDirectory, URI server, @Nullable String token) {
+        Path authority = dataDirectory.resolve("server/tls/server-ca.crt");
+        Path tokenFile = dataDirectory.resolve("server/token");
         try {
             String text = token == null ? Files.readString(tokenFile) : token;
             return new SnapshotClient(

@@ -35,7 +35,7 @@ public final class SnapshotEndpoint implements Endpoint {
     /** The response field with the reason for an S3 failure. */
     public static final String BUCKET_FAILURE = "bucketFailure";
 
-    private static final int MOST_BYTES = 1 << 16;
+    private static final int MAX_BYTES = 1 << 16;
     private static final Duration PROGRESS_PAUSE = Duration.ofMillis(500);
 
     private final SnapshotService service;
@@ -48,7 +48,7 @@ public final class SnapshotEndpoint implements Endpoint {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        byte[] body = exchange.body().readNBytes(MOST_BYTES);
+        byte[] body = exchange.body().readNBytes(MAX_BYTES);
         boolean wantsLines =
                 LINES.equals(exchange.requestHeaders().first("Accept").orElse(""));
         try {
@@ -70,20 +70,20 @@ public final class SnapshotEndpoint implements Endpoint {
     }
 
     private ObjectNode carryOut(JsonNode request, SaveProgress progress) {
-        Optional<Path> folder = text(request, "dir").map(Path::of);
+        Optional<Path> directory = text(request, "dir").map(Path::of);
         String operation = request.path("operation").asString("");
         return switch (operation) {
-            case "save" -> save(request, folder, progress);
-            case "list" -> list(request, folder);
+            case "save" -> save(request, directory, progress);
+            case "list" -> list(request, directory);
             case "restore-namespace" -> restoreNamespace(request);
             case "delete" ->
                 with(
-                        result(List.of(), service.delete(names(request), folder)),
+                        result(List.of(), service.delete(names(request), directory)),
                         service.deleteInBucket(names(request), bucket(request)));
             case "prune" -> {
                 int keep = retention(request).orElse(service.settings().retention());
                 yield with(
-                        result(List.of(), service.prune(prefix(request), keep, folder)),
+                        result(List.of(), service.prune(prefix(request), keep, directory)),
                         service.pruneBucket(prefix(request), keep, bucket(request)));
             }
             default -> throw new IllegalArgumentException("unknown operation \"%s\"".formatted(operation));
@@ -105,9 +105,9 @@ public final class SnapshotEndpoint implements Endpoint {
         return result;
     }
 
-    private ObjectNode list(JsonNode request, Optional<Path> folder) {
+    private ObjectNode list(JsonNode request, Optional<Path> directory) {
         ServerBucket.Result there = service.listBucket(bucket(request));
-        ObjectNode list = SnapshotObjects.list(service.list(folder), there.snapshots(), node);
+        ObjectNode list = SnapshotObjects.list(service.list(directory), there.snapshots(), node);
         there.failure().ifPresent(reason -> list.put(BUCKET_FAILURE, reason));
         return list;
     }
@@ -135,11 +135,11 @@ public final class SnapshotEndpoint implements Endpoint {
         return new BucketRequest(isWanted, S3Options.of(given));
     }
 
-    private ObjectNode save(JsonNode request, Optional<Path> folder, SaveProgress progress) {
+    private ObjectNode save(JsonNode request, Optional<Path> directory, SaveProgress progress) {
         Optional<Boolean> isCompressed = request.path("compress").isBoolean()
                 ? Optional.of(request.path("compress").asBoolean())
                 : Optional.empty();
-        var wanted = new SnapshotRequest(prefix(request), folder, isCompressed, retention(request), bucket(request));
+        var wanted = new SnapshotRequest(prefix(request), directory, isCompressed, retention(request), bucket(request));
         SnapshotService.Saved saved = service.save(wanted, progress);
         ObjectNode result = result(List.of(saved.snapshot()), saved.deleted());
         result.put("file", saved.snapshot().file().toAbsolutePath().toString());

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Records Events about snapshots, in K3s's wording. Not thread-safe. */
 public final class SnapshotEvents {
     private static final String EVENTS = "/api/v1/namespaces/default/events";
-    private static final int MOST_MESSAGE = 1000;
+    private static final int MAX_MESSAGE = 1000;
 
     private final SnapshotApi cluster;
     private final String node;
@@ -67,7 +67,7 @@ public final class SnapshotEvents {
                 .put("uid", file.path("metadata").path("uid").asString(""));
         event.put("type", type)
                 .put("reason", reason)
-                .put("message", message.substring(0, Math.min(message.length(), MOST_MESSAGE)))
+                .put("message", message.substring(0, Math.min(message.length(), MAX_MESSAGE)))
                 .put("count", 1)
                 .put("firstTimestamp", now.toString())
                 .put("lastTimestamp", now.toString())

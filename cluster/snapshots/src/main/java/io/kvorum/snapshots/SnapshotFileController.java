@@ -32,7 +32,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
     private static final Duration LOOK_AGAIN = Duration.ofMinutes(10);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
-    private static final int MOST_FAILURES = 16;
+    private static final int MAX_FAILURES = 16;
 
     private final SnapshotApi cluster;
     private final SnapshotEvents events;
@@ -152,7 +152,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
                 }
             }
         }
-        while (failures.size() > MOST_FAILURES) {
+        while (failures.size() > MAX_FAILURES) {
             failures.remove(failures.keySet().iterator().next());
         }
         return true;

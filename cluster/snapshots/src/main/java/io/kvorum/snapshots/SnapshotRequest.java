@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record SnapshotRequest(
         String prefix,
-        Optional<Path> folder,
+        Optional<Path> directory,
         Optional<Boolean> isCompressed,
         Optional<Integer> retention,
         BucketRequest bucket) {}

@@ -79,7 +79,7 @@ public final class SnapshotService implements AutoCloseable {
         this.naming = naming;
         this.clock = clock;
         this.observer = cluster.observer();
-        this.catalogue = new SnapshotCatalogue(settings.folder());
+        this.catalogue = new SnapshotCatalogue(settings.directory());
         this.bucket = new ServerBucket(settings, naming.node(), new S3ConfigSecret(cluster.objects()));
         this.namespaces = new NamespaceRestore(cluster.objects(), cluster.password(), BuiltInCatalogue.load());
         this.schedule = settings.isScheduled()
@@ -129,11 +129,11 @@ public final class SnapshotService implements AutoCloseable {
         long from = System.nanoTime();
         Instant now = clock.instant();
         try {
-            SnapshotCatalogue target = catalogueOf(request.folder());
+            SnapshotCatalogue target = catalogueOf(request.directory());
             boolean isCompressed = request.isCompressed().orElse(settings.isCompressed());
             SavedSnapshot saved;
             try (PointInTimeContent content = store.get()) {
-                refuseWithoutRoom(target.folder(), content.sizeBytes(), isCompressed);
+                rejectWithoutRoom(target.directory(), content.sizeBytes(), isCompressed);
                 var order = new SaveOptions(request.prefix(), naming.node(), isCompressed, naming.tokenHash());
                 saved = target.save(order, content, now, progress);
             }
@@ -180,23 +180,23 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     private SnapshotCatalogue catalogueOf(Optional<Path> wished) {
-        Path folder = wished.orElse(settings.folder());
-        requireDirectory(settings, folder);
-        return folder.equals(settings.folder()) ? catalogue : new SnapshotCatalogue(folder);
+        Path directory = wished.orElse(settings.directory());
+        requireDirectory(settings, directory);
+        return directory.equals(settings.directory()) ? catalogue : new SnapshotCatalogue(directory);
     }
 
-    static void requireDirectory(SnapshotSettings settings, Path folder) {
-        boolean isOwn = settings.isOwnFolder() && folder.equals(settings.folder());
-        if (!isOwn && !Files.isDirectory(folder)) {
+    static void requireDirectory(SnapshotSettings settings, Path directory) {
+        boolean isOwn = settings.isOwnDirectory() && directory.equals(settings.directory());
+        if (!isOwn && !Files.isDirectory(directory)) {
             throw new SnapshotOperationFailed(
                     "the snapshot directory %s does not exist; create it, or use the default directory"
-                            .formatted(folder));
+                            .formatted(directory));
         }
     }
 
     /** A snapshot that fills the store's disk would stop the store. */
-    static void refuseWithoutRoom(Path folder, long stateBytes, boolean isCompressed) {
-        Path present = folder.toAbsolutePath();
+    static void rejectWithoutRoom(Path directory, long stateBytes, boolean isCompressed) {
+        Path present = directory.toAbsolutePath();
         while (present.getParent() != null && !Files.exists(present)) {
             present = present.getParent();
         }
@@ -207,21 +207,22 @@ public final class SnapshotService implements AutoCloseable {
                 throw new SnapshotOperationFailed(
                         ("a snapshot may need %d MiB and must leave free space for the datastore, but the disk of %s has "
                                         + "%d MiB left; free some space or set another --etcd-snapshot-dir")
-                                .formatted(needed >> 20, folder, there >> 20));
+                                .formatted(needed >> 20, directory, there >> 20));
             }
         } catch (IOException e) {
-            throw new SnapshotOperationFailed("cannot determine the free disk space of %s: %s".formatted(folder, e), e);
+            throw new SnapshotOperationFailed(
+                    "cannot determine the free disk space of %s: %s".formatted(directory, e), e);
         }
     }
 
     /** Oldest first. */
-    public List<SavedSnapshot> list(Optional<Path> folder) {
-        return catalogueOf(folder).list();
+    public List<SavedSnapshot> list(Optional<Path> directory) {
+        return catalogueOf(directory).list();
     }
 
     /** @return the deleted snapshots; unknown names are ignored */
-    public List<SavedSnapshot> delete(List<String> names, Optional<Path> folder) {
-        SnapshotCatalogue target = catalogueOf(folder);
+    public List<SavedSnapshot> delete(List<String> names, Optional<Path> directory) {
+        SnapshotCatalogue target = catalogueOf(directory);
         List<SavedSnapshot> deleted = new ArrayList<>();
         for (String name : names) {
             Optional<SavedSnapshot> found = target.named(new SnapshotName(name));
@@ -232,8 +233,8 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     /** @return the deleted snapshots */
-    public List<SavedSnapshot> prune(String prefix, int keep, Optional<Path> folder) {
-        return prune(catalogueOf(folder), new Retention(prefix, naming.node(), keep));
+    public List<SavedSnapshot> prune(String prefix, int keep, Optional<Path> directory) {
+        return prune(catalogueOf(directory), new Retention(prefix, naming.node(), keep));
     }
 
     private List<SavedSnapshot> prune(SnapshotCatalogue target, Retention retention) {

@@ -10,15 +10,15 @@ import java.nio.file.Path;
  * @param cron five fields, in the system's time zone
  * @param retention the number of snapshots kept per prefix
  * @param isForS3 true if they are also uploaded to S3
- * @param isOwnFolder true for the default directory, which is created if it is missing
+ * @param isOwnDirectory true for the default directory, which is created if it is missing
  */
 public record SnapshotSettings(
         boolean isScheduled,
         String prefix,
         String cron,
         int retention,
-        Path folder,
-        boolean isOwnFolder,
+        Path directory,
+        boolean isOwnDirectory,
         boolean isCompressed,
         boolean isForS3,
         S3Options s3) {}

@@ -35,9 +35,9 @@ public final class UpgradeSnapshot {
             return;
         }
         try (PointInTimeContent content = store.get()) {
-            SnapshotService.requireDirectory(settings, settings.folder());
-            SnapshotService.refuseWithoutRoom(settings.folder(), content.sizeBytes(), settings.isCompressed());
-            var catalogue = new SnapshotCatalogue(settings.folder());
+            SnapshotService.requireDirectory(settings, settings.directory());
+            SnapshotService.rejectWithoutRoom(settings.directory(), content.sizeBytes(), settings.isCompressed());
+            var catalogue = new SnapshotCatalogue(settings.directory());
             var order = new SaveOptions(PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password));
             SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});
             LOG.atInfo().addKeyValue("file", saved.file()).log("saved a snapshot before the upgrade");

@@ -16,7 +16,7 @@ final class MemoryCluster implements SnapshotApi {
 
     @Override
     public Optional<ObjectNode> find(String path) throws IOException {
-        refuseWhenAway();
+        rejectWhenAway();
         int question = path.indexOf(SELECTOR);
         return question < 0
                 ? Optional.ofNullable(objects.get(path))
@@ -42,24 +42,24 @@ final class MemoryCluster implements SnapshotApi {
 
     @Override
     public boolean create(String collection, ObjectNode object) throws IOException {
-        refuseWhenAway();
+        rejectWhenAway();
         String path = collection + "/" + object.path("metadata").path("name").asString("");
         return objects.putIfAbsent(path, object) == null;
     }
 
     @Override
     public boolean replace(String path, ObjectNode object) throws IOException {
-        refuseWhenAway();
+        rejectWhenAway();
         return objects.replace(path, object) != null;
     }
 
     @Override
     public void delete(String path) throws IOException {
-        refuseWhenAway();
+        rejectWhenAway();
         objects.remove(path);
     }
 
-    private void refuseWhenAway() throws IOException {
+    private void rejectWhenAway() throws IOException {
         if (isAway) {
             throw new IOException("away");
         }

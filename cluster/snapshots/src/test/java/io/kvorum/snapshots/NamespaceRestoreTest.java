@@ -23,7 +23,7 @@ class NamespaceRestoreTest {
     private static final String SHOP = "/api/v1/namespaces/shop";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private String password = "secret";
     private final MemoryCluster cluster = new MemoryCluster();
@@ -51,7 +51,7 @@ class NamespaceRestoreTest {
         objects.put("/registry/services/specs/shop/s", object("v1", "Service", "shop", "s", ""));
         objects.put("/registry/services/endpoints/shop/s", object("v1", "Endpoints", "shop", "s", ""));
         objects.put("/registry/example.com/widgets/shop/w", object("example.com/v1", "Widget", "shop", "w", ""));
-        snapshot = folder.resolve("on-demand-h1-1");
+        snapshot = directory.resolve("on-demand-h1-1");
         SnapshotWriter.write(snapshot, new FakeSnapshotContent(objects));
     }
 

@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class SnapshotClientTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HttpServer server;
 
@@ -28,7 +28,7 @@ class SnapshotClientTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.start();
         CertificateAuthority.openOrCreate(
-                folder.resolve("server/tls"), "server-ca", "k3s-server-ca", InstantSource.system());
+                directory.resolve("server/tls"), "server-ca", "k3s-server-ca", InstantSource.system());
     }
 
     @AfterEach
@@ -66,7 +66,7 @@ class SnapshotClientTest {
 
     private void ask() {
         URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        SnapshotClient.of(folder, address, "another")
+        SnapshotClient.of(directory, address, "another")
                 .ask(JsonMapper.shared().createObjectNode().put("operation", "list"), (_, _) -> {});
     }
 }

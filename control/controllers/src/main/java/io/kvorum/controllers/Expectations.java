@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * watch never reports a pod that was created and deleted meanwhile. Thread-safe.
  */
 public final class Expectations {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final class Open {
         private int creations;
@@ -45,7 +45,7 @@ public final class Expectations {
         if (wanted == null || (wanted.creations <= 0 && wanted.deletions.isEmpty())) {
             return true;
         }
-        Duration left = PATIENCE.minusNanos(nanoTime.getAsLong() - wanted.sinceNanos);
+        Duration left = TIMEOUT.minusNanos(nanoTime.getAsLong() - wanted.sinceNanos);
         if (left.isPositive()) {
             lookAgain.accept(key, left);
             return false;
@@ -105,7 +105,7 @@ public final class Expectations {
             open.put(key, wanted);
         }
         wanted.sinceNanos = nanoTime.getAsLong();
-        lookAgain.accept(key, PATIENCE);
+        lookAgain.accept(key, TIMEOUT);
         return wanted;
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class ReconcileThrottle {
     private static final Duration PER_OBJECT = Duration.ofNanos(50_000);
-    private static final int MOST_OBJECTS = 40_000;
+    private static final int MAX_OBJECTS = 40_000;
 
     private final LongSupplier nanoTime;
 
@@ -27,7 +27,7 @@ public final class ReconcileThrottle {
 
     /** The pause after a visit to this many objects. */
     public static Duration pause(int objects) {
-        return PER_OBJECT.multipliedBy(Math.min(objects, MOST_OBJECTS));
+        return PER_OBJECT.multipliedBy(Math.min(objects, MAX_OBJECTS));
     }
 
     void visited(ObjectKey key, int objects) {

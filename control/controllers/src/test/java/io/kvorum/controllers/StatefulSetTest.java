@@ -202,7 +202,7 @@ class StatefulSetTest {
     void updateContinuesAfterAPodDeletionWasRejected() {
         api.create(set(1));
         awaitRollout(1);
-        cluster.server.refuseOnce("DELETE /api/v1/namespaces/default/pods/db-0");
+        cluster.server.rejectOnce("DELETE /api/v1/namespaces/default/pods/db-0");
 
         update("image:2", "two");
 

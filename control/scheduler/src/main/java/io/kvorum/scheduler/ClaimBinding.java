@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Sets the selected node on a pod's unbound claims and waits until they have volumes. Create it before the informers start. Thread-safe. */
 final class ClaimBinding {
     /** As upstream's bindTimeoutSeconds. */
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** The pod must be scheduled again. */
     static final class Unbound extends RuntimeException {
@@ -79,7 +79,7 @@ final class ClaimBinding {
 
     /** @throws Unbound if the pod or a claim is deleted, or provisioning fails or times out */
     void await(Pod pod, Map<ObjectKey, Long> selected) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (Map.Entry<ObjectKey, Long> each : selected.entrySet()) {
             Semaphore changes = new Semaphore(0);
             List<ObjectKey> keys = List.of(ObjectKey.of(pod), each.getKey());

@@ -70,11 +70,11 @@ final class DeviceBinding {
         if (PodResourceClaims.isReservedFor(pod, claim)) {
             return claim;
         }
-        if (PodResourceClaims.consumers(claim).size() >= PodResourceClaims.MOST_CONSUMERS) {
+        if (PodResourceClaims.consumers(claim).size() >= PodResourceClaims.MAX_CONSUMERS) {
             throw new ClaimBinding.Unbound(
                     PLUGIN,
                     "resourceclaim \"%s\" is already reserved for the maximum of %d pods"
-                            .formatted(name, PodResourceClaims.MOST_CONSUMERS));
+                            .formatted(name, PodResourceClaims.MAX_CONSUMERS));
         }
         ResourceClaimBuilder wanted = new ResourceClaimBuilder(claim)
                 .editOrNewStatus()

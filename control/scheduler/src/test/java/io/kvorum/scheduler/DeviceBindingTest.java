@@ -57,7 +57,7 @@ class DeviceBindingTest {
     @Test
     void aClaimThatKeepsItsDevicesCanBeUsedAgain() {
         List<ObjectKey> withheld = state.withhold(pod);
-        server.refuseOnce("PUT /apis/resource.k8s.io/v1/namespaces/default/resourceclaims/card/status");
+        server.rejectOnce("PUT /apis/resource.k8s.io/v1/namespaces/default/resourceclaims/card/status");
 
         assertThatThrownBy(() -> binding.release(pod, withheld)).isInstanceOf(KubernetesClientException.class);
 

@@ -164,7 +164,7 @@ class SchedulerTest {
 
     @Test
     void podReportsWhyAllocationFailedAndAnotherGetsTheDevices() {
-        server.refuseOnce("PUT /apis/resource.k8s.io/v1/namespaces/default/resourceclaims/one/status");
+        server.rejectOnce("PUT /apis/resource.k8s.io/v1/namespaces/default/resourceclaims/one/status");
         api.create(Sample.node("a", "8", "8Gi"));
         api.create(ResourceClaimPlacementTest.deviceClass("gpu"));
         api.create(ResourceClaimPlacementTest.slice("a", "gpu-0"));

@@ -101,10 +101,10 @@ public final class Kubelet implements AutoCloseable {
     private static final int USUAL_MTU_BYTES = 1450;
 
     /** Attaching a volume or starting a driver takes seconds. After this time the pod reports what it is waiting for. */
-    private static final Duration VOLUME_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration VOLUME_TIMEOUT = Duration.ofSeconds(15);
 
     /** The CDI spec directories; the second one is cleared at reboot. */
-    private static final List<Path> CDI_FOLDERS = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
+    private static final List<Path> CDI_DIRECTORIES = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
 
     private static final Duration MANIFEST_LOOK = Duration.ofSeconds(2);
     private static final Duration INFORMER_DEADLINE = Duration.ofSeconds(30);
@@ -126,7 +126,7 @@ public final class Kubelet implements AutoCloseable {
     private volatile Supplier<List<Pod>> knownPods = List::of;
     private volatile Supplier<List<Node>> knownNodes = List::of;
     private volatile Supplier<Optional<Node>> ownNode = Optional::empty;
-    private volatile Supplier<SortedMap<ObjectKey, Path>> claimFolders = Collections::emptySortedMap;
+    private volatile Supplier<SortedMap<ObjectKey, Path>> claimDirectories = Collections::emptySortedMap;
     private volatile Supplier<SortedMap<String, Boolean>> answeringNodes = Collections::emptySortedMap;
     private volatile Runnable reportShutdown = () -> {};
     private volatile Optional<PodWorkers> workers = Optional.empty();
@@ -160,7 +160,7 @@ public final class Kubelet implements AutoCloseable {
      * @throws io.kvorum.http.BindFailed if a port is in use
      */
     public void start() throws InterruptedException {
-        makeFolders();
+        makeDirectories();
         openDoors(runtime.cri());
         runtime.awaitUp();
         Thread.ofVirtual().name("node-agent").start(this::run);
@@ -170,7 +170,7 @@ public final class Kubelet implements AutoCloseable {
         return parts.started(part.getClass().getSimpleName(), part);
     }
 
-    private void makeFolders() {
+    private void makeDirectories() {
         try {
             Files.createDirectories(config.paths().pods());
             // Other users of the host must not read pod data.
@@ -281,7 +281,7 @@ public final class Kubelet implements AutoCloseable {
         ApiObjects objects = new ApiObjects(api, services, clock);
         HostInfo machine = new HostInfo();
         LinuxMounts mounts = new LinuxMounts();
-        CsiMounter ofDrivers = new CsiMounter(config.paths(), objects, drivers, mounts, VOLUME_PATIENCE);
+        CsiMounter ofDrivers = new CsiMounter(config.paths(), objects, drivers, mounts, VOLUME_TIMEOUT);
         ImagePulls pulls = new ImagePulls(
                 runtime.cri(),
                 runtime.spareImages(),
@@ -292,9 +292,9 @@ public final class Kubelet implements AutoCloseable {
                 config.images().pullDeadline(),
                 clock);
         var sources = new PodVolumes.Sources(
-                ofDrivers, new RuntimeImageVolumes(runtime.cri(), pulls, mounts, VOLUME_PATIENCE));
+                ofDrivers, new RuntimeImageVolumes(runtime.cri(), pulls, mounts, VOLUME_TIMEOUT));
         PodVolumes volumes = new PodVolumes(config.paths(), objects, sources, mounts, clock);
-        claimFolders = volumes.claimFolders()::all;
+        claimDirectories = volumes.claimDirectories()::all;
         PodWorkerContext environment = new PodWorkerContext(
                 config,
                 runtime.cri(),
@@ -302,7 +302,7 @@ public final class Kubelet implements AutoCloseable {
                 pulls,
                 volumes,
                 devices,
-                new DraManager(config.paths(), objects, deviceDrivers, CDI_FOLDERS),
+                new DraManager(config.paths(), objects, deviceDrivers, CDI_DIRECTORIES),
                 policies,
                 podCgroups(),
                 new ApiPodEvents(events),
@@ -494,7 +494,7 @@ public final class Kubelet implements AutoCloseable {
                 new KubeletEndpoint.NodeFacts(
                         () -> knownPods.get(),
                         probeResults,
-                        () -> claimFolders.get(),
+                        () -> claimDirectories.get(),
                         statistics,
                         () -> answeringNodes.get(),
                         runtime.cgroupDriver()),

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class BridgeNetwork {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeNetwork.class);
 
-    private final Path cniFolder;
+    private final Path cniDirectory;
     private final Path plugins;
     private final int mtuBytes;
 
@@ -20,8 +20,8 @@ public final class BridgeNetwork {
      * @param plugins containerd's CNI plugin directory
      * @param mtuBytes the MTU for traffic to pods of other nodes
      */
-    public BridgeNetwork(Path cniFolder, Path plugins, int mtuBytes) {
-        this.cniFolder = cniFolder;
+    public BridgeNetwork(Path cniDirectory, Path plugins, int mtuBytes) {
+        this.cniDirectory = cniDirectory;
         this.plugins = plugins;
         this.mtuBytes = mtuBytes;
     }
@@ -33,10 +33,10 @@ public final class BridgeNetwork {
     }
 
     private void writeConfiguration(String podCidr) {
-        Path file = cniFolder.resolve("10-kvorum.conflist");
+        Path file = cniDirectory.resolve("10-kvorum.conflist");
         String wanted = configuration(podCidr, mtuBytes, Files.isExecutable(plugins.resolve("bandwidth")));
         try {
-            Files.createDirectories(cniFolder);
+            Files.createDirectories(cniDirectory);
             if (!Files.exists(file) || !Files.readString(file).equals(wanted)) {
                 AtomicFile.write(file, wanted, "rw-r--r--");
             }

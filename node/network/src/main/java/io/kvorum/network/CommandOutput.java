@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /** Reads a command's standard output or error in the background and keeps the first 4 MiB. Thread-safe. */
 final class CommandOutput {
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 4 << 20;
 
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
     private final Thread reader;
@@ -32,7 +32,7 @@ final class CommandOutput {
     }
 
     private synchronized void keep(byte[] bytes, int length) {
-        kept.write(bytes, 0, Math.min(length, MOST_BYTES - kept.size()));
+        kept.write(bytes, 0, Math.min(length, MAX_BYTES - kept.size()));
     }
 
     /** The output until end of stream or the monotonic deadline, because a child process may hold the stream open forever. */

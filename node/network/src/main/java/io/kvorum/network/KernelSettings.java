@@ -60,15 +60,15 @@ public final class KernelSettings {
     private static final List<Setting> LOOPBACK = List.of(
             new Setting("net/ipv4/conf/all/route_localnet", "1", "", "node ports are unreachable on 127.0.0.1"));
 
-    private final Path folder;
+    private final Path directory;
     private final Consumer<String> loadModule;
     private final List<Setting> settings;
     /** Each is attempted and logged once. */
     private final Set<Setting> missed = new HashSet<>();
 
-    private KernelSettings(List<Setting> settings, Path folder, Consumer<String> loadModule) {
+    private KernelSettings(List<Setting> settings, Path directory, Consumer<String> loadModule) {
         this.settings = settings;
-        this.folder = folder;
+        this.directory = directory;
         this.loadModule = loadModule;
     }
 
@@ -77,10 +77,10 @@ public final class KernelSettings {
         return forwarding(SETTINGS, Runtime.getRuntime().availableProcessors(), KernelSettings::load);
     }
 
-    static KernelSettings forwarding(Path folder, int cores, Consumer<String> loadModule) {
+    static KernelSettings forwarding(Path directory, int cores, Consumer<String> loadModule) {
         List<Setting> settings = Stream.concat(FORWARDING.stream(), Stream.of(connections(cores)))
                 .toList();
-        return new KernelSettings(settings, folder, loadModule);
+        return new KernelSettings(settings, directory, loadModule);
     }
 
     private static Setting connections(int cores) {
@@ -111,7 +111,7 @@ public final class KernelSettings {
     }
 
     private void ensure(Setting setting) {
-        Path file = folder.resolve(setting.file());
+        Path file = directory.resolve(setting.file());
         if (!Files.exists(file) && !setting.module().isEmpty() && !isMissed(setting.module())) {
             loadModule.accept(setting.module());
         }
@@ -119,7 +119,7 @@ public final class KernelSettings {
             if (!setting.wanted().isMetBy(Files.readString(file).strip(), setting.value())) {
                 Files.writeString(file, setting.value());
             }
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             if (missed.add(setting)) {
                 boolean isModuleThere = setting.module().isEmpty() || Files.exists(file);
                 String command = "sysctl -w " + setting.file().replace('/', '.') + "=" + setting.value();

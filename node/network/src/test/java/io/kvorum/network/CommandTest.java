@@ -37,8 +37,8 @@ class CommandTest {
     }
 
     @Test
-    void aCommandThatTimesOutIsKilledWithItsChildren(@TempDir Path folder) throws IOException {
-        Path pid = folder.resolve("pid");
+    void aCommandThatTimesOutIsKilledWithItsChildren(@TempDir Path directory) throws IOException {
+        Path pid = directory.resolve("pid");
         Command slow = shell(Duration.ofSeconds(2), "sleep 300 & echo $! >" + pid + "; sleep 300");
 
         assertThatThrownBy(slow::run).isInstanceOf(CommandFailed.class).hasMessageContaining("longer than 2 s");
@@ -49,8 +49,8 @@ class CommandTest {
     }
 
     @Test
-    void aKilledCommandCanBeAwaited(@TempDir Path folder) throws IOException {
-        Path pid = folder.resolve("pid");
+    void aKilledCommandCanBeAwaited(@TempDir Path directory) throws IOException {
+        Path pid = directory.resolve("pid");
         Command slow = shell(Duration.ofSeconds(2), "echo $$ >" + pid + "; exec sleep 300");
         CommandFailed failure = catchThrowableOfType(CommandFailed.class, slow::run);
 

@@ -11,10 +11,10 @@ import org.slf4j.LoggerFactory;
 /** Notifies a store's listeners of leadership changes, sequentially on a dedicated thread. Thread-safe. */
 public final class LeadershipListeners implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeadershipListeners.class);
-    private static final int MOST_WAITING = 256;
+    private static final int MAX_WAITING = 256;
 
     /** When the queue is full, the oldest notification is dropped, because only the newest matters. */
-    private final BlockingQueue<Runnable> news = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Runnable> news = new ArrayBlockingQueue<>(MAX_WAITING);
 
     private final List<Store.LeadershipListener> listeners = new ArrayList<>();
     private final Thread teller;

@@ -66,11 +66,11 @@ public interface Store extends AutoCloseable {
     Revision readBarrier();
 
     /**
-     * Like {@link #readBarrier()}, but after {@code patience} it keeps waiting only while this replica has a leader.
+     * Like {@link #readBarrier()}, but after {@code timeout} it keeps waiting only while this replica has a leader.
      *
      * @throws StoreException.NoQuorum also if that time has passed and there is no leader
      */
-    Revision readBarrier(Duration patience);
+    Revision readBarrier(Duration timeout);
 
     /**
      * Returns true if a serializable read would find the key with this modified revision. Returns false if checking would require a

@@ -134,10 +134,10 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /** Authentication or authorization rejected the request. */
-    public static final class AuthRefused extends StoreException {
+    public static final class AuthRejected extends StoreException {
         private final AuthProblem problem;
 
-        public AuthRefused(AuthProblem problem) {
+        public AuthRejected(AuthProblem problem) {
             super("refused: " + problem);
             this.problem = problem;
         }
@@ -148,10 +148,10 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /** The cluster's membership was not changed. */
-    public static final class MembersRefused extends StoreException {
+    public static final class MembersRejected extends StoreException {
         private final Reason reason;
 
-        public MembersRefused(Reason reason, String message) {
+        public MembersRejected(Reason reason, String message) {
             super(message);
             this.reason = reason;
         }

@@ -12,7 +12,7 @@ public interface WatchStream extends AutoCloseable {
      * @throws StoreException.Compacted if the reader fell behind compaction and must relist
      * @throws StoreException.Stopped if the store stops
      */
-    Optional<WatchBatch> next(Duration patience) throws InterruptedException;
+    Optional<WatchBatch> next(Duration timeout) throws InterruptedException;
 
     /**
      * Makes {@link #next} return soon, if necessary with an empty batch that reports progress to at least this replica's current

@@ -31,11 +31,11 @@ public final class Backend implements AutoCloseable {
     private static final int WRITE_ATTEMPTS = 3;
 
     /** Time that closing waits for open views. After that, the file stays open until the process exits. */
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Environment environment;
     private final Arena arena = Arena.ofShared();
-    private final int mostViews;
+    private final int maxViews;
     private final Semaphore viewPermits;
     private final ArrayDeque<ViewSlot> idleSlots = new ArrayDeque<>();
 
@@ -47,30 +47,30 @@ public final class Backend implements AutoCloseable {
     private volatile long sizeInUseBytes;
     private volatile boolean isClosed;
 
-    private Backend(Environment environment, int mostViews, AppliedPosition applied, long sizeInUseBytes) {
+    private Backend(Environment environment, int maxViews, AppliedPosition applied, long sizeInUseBytes) {
         this.environment = environment;
-        this.mostViews = mostViews;
-        this.viewPermits = new Semaphore(mostViews, true);
+        this.maxViews = maxViews;
+        this.viewPermits = new Semaphore(maxViews, true);
         this.applied = applied;
         this.sizeInUseBytes = sizeInUseBytes;
     }
 
     /** Opens or creates the database. A directory must not be open twice at the same time. */
     public static Backend open(BackendConfig config) {
-        Path folder = config.folder();
+        Path directory = config.directory();
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "failed to create the directory: " + e);
+            throw new BackendException.Unusable(directory, "failed to create the directory: " + e);
         }
-        return open(config, new Lmdb(LmdbLibrary.locate(config.libraryFolder())));
+        return open(config, new Lmdb(LmdbLibrary.locate(config.libraryDirectory())));
     }
 
     static Backend open(BackendConfig config, Lmdb lmdb) {
         Environment environment = Environment.open(lmdb, config, 1);
         try {
             Backend backend = openTables(environment, config);
-            sync(config.folder());
+            sync(config.directory());
             return backend;
         } catch (RuntimeException e) {
             environment.lmdb.envClose(environment.handle);
@@ -89,7 +89,7 @@ public final class Backend implements AutoCloseable {
                 long sizeInUseBytes = environment.sizeInUseBytes(txn, arena);
                 isCommitted = true;
                 environment.check(environment.lmdb.txnCommit(txn), "opening the tables");
-                Backend backend = new Backend(environment, config.mostViews(), AppliedPosition.START, sizeInUseBytes);
+                Backend backend = new Backend(environment, config.maxViews(), AppliedPosition.START, sizeInUseBytes);
                 backend.applied = backend.readApplied();
                 return backend;
             } finally {
@@ -149,7 +149,7 @@ public final class Backend implements AutoCloseable {
      * @throws BackendException.Corrupt if a checksum or the structure is invalid
      */
     public void verify() {
-        try (ReadView view = view(CLOSE_PATIENCE)) {
+        try (ReadView view = view(CLOSE_TIMEOUT)) {
             environment.tableNames().forEach(table -> view.scan(table, Bytes.EMPTY, (_, _) -> true));
         }
     }
@@ -189,7 +189,7 @@ public final class Backend implements AutoCloseable {
     private void write(WriteBatch batch) {
         writer.lock();
         try (Arena scratch = Arena.ofConfined()) {
-            refuseClosed();
+            rejectClosed();
             MemorySegment key = scratch.allocate(Lmdb.VAL);
             MemorySegment data = scratch.allocate(Lmdb.VAL);
             MemorySegment keyBytes = scratch.allocate(longestKey(batch));
@@ -247,12 +247,12 @@ public final class Backend implements AutoCloseable {
     }
 
     /** @throws BackendException.TooManyViews if none becomes available in time */
-    public ReadView view(Duration patience) {
-        refuseClosed();
-        takePermits(1, patience);
+    public ReadView view(Duration timeout) {
+        rejectClosed();
+        takePermits(1, timeout);
         ViewSlot slot = null;
         try {
-            refuseClosed();
+            rejectClosed();
             slot = idleSlot();
             if (slot == null) {
                 slot = new ViewSlot(environment, arena);
@@ -273,7 +273,7 @@ public final class Backend implements AutoCloseable {
      * and not while another thread closes the backend.
      */
     public ReadView viewOfWriter() {
-        refuseClosed();
+        rejectClosed();
         if (writersSlot == null) {
             writersSlot = new ViewSlot(environment, arena);
         }
@@ -281,14 +281,14 @@ public final class Backend implements AutoCloseable {
         return new ReadView(environment, writersSlot, ViewSlot::reset);
     }
 
-    private void takePermits(int count, Duration patience) {
+    private void takePermits(int count, Duration timeout) {
         try {
-            if (!viewPermits.tryAcquire(count, patience.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new BackendException.TooManyViews(environment.folder, mostViews);
+            if (!viewPermits.tryAcquire(count, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new BackendException.TooManyViews(environment.directory, maxViews);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new BackendException.TooManyViews(environment.folder, mostViews);
+            throw new BackendException.TooManyViews(environment.directory, maxViews);
         }
     }
 
@@ -312,10 +312,10 @@ public final class Backend implements AutoCloseable {
 
     /** Copies the database without its free pages into an existing empty directory. Reads and writes continue meanwhile. */
     public void copyTo(Path target) {
-        refuseClosed();
-        takePermits(1, CLOSE_PATIENCE);
+        rejectClosed();
+        takePermits(1, CLOSE_TIMEOUT);
         try (Arena scratch = Arena.ofConfined()) {
-            refuseClosed();
+            rejectClosed();
             MemorySegment path = scratch.allocateFrom(target.toString());
             environment.check(
                     environment.lmdb.envCopy2(environment.handle, path, Lmdb.COPY_COMPACT), "copying to " + target);
@@ -328,10 +328,10 @@ public final class Backend implements AutoCloseable {
 
     /** Returns the allocated size of the file, including free pages. */
     public long sizeBytes() {
-        refuseClosed();
-        takePermits(1, CLOSE_PATIENCE);
+        rejectClosed();
+        takePermits(1, CLOSE_TIMEOUT);
         try {
-            refuseClosed();
+            rejectClosed();
             return environment.sizeBytes();
         } finally {
             viewPermits.release();
@@ -343,9 +343,9 @@ public final class Backend implements AutoCloseable {
         return sizeInUseBytes;
     }
 
-    private void refuseClosed() {
+    private void rejectClosed() {
         if (isClosed) {
-            throw new BackendException.Closed(environment.folder);
+            throw new BackendException.Closed(environment.directory);
         }
     }
 
@@ -369,7 +369,7 @@ public final class Backend implements AutoCloseable {
         } finally {
             writer.unlock();
         }
-        takePermits(mostViews, CLOSE_PATIENCE);
+        takePermits(maxViews, CLOSE_TIMEOUT);
         idleSlots.forEach(ViewSlot::abort);
         if (writersSlot != null) {
             writersSlot.abort();

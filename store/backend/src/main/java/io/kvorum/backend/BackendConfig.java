@@ -6,13 +6,13 @@ import java.util.List;
 /**
  * Settings for opening a database.
  *
- * @param folder directory of the data file and its lock file; created if missing
- * @param libraryFolder directory that LMDB's shared library is extracted to
+ * @param directory directory of the data file and its lock file; created if missing
+ * @param libraryDirectory directory that LMDB's shared library is extracted to
  * @param mapBytes maximum file size; reserves address space, not disk space
  * @param tables names of all tables
- * @param mostViews maximum number of open read views
+ * @param maxViews maximum number of open read views
  */
-public record BackendConfig(Path folder, Path libraryFolder, long mapBytes, List<String> tables, int mostViews) {
+public record BackendConfig(Path directory, Path libraryDirectory, long mapBytes, List<String> tables, int maxViews) {
     public BackendConfig {
         tables = List.copyOf(tables);
     }

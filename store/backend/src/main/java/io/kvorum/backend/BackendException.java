@@ -24,84 +24,88 @@ public abstract sealed class BackendException extends RuntimeException {
 
     /** The disk or LMDB's memory map is full. The same batch may succeed later. */
     public static final class NoSpace extends BackendException {
-        NoSpace(Path folder, String reason) {
-            super("no space left for the database in %s: %s".formatted(folder, reason));
+        NoSpace(Path directory, String reason) {
+            super("no space left for the database in %s: %s".formatted(directory, reason));
         }
     }
 
     /** The database file is corrupt. */
     public static final class Corrupt extends BackendException {
-        public Corrupt(Path folder, String reason) {
+        public Corrupt(Path directory, String reason) {
             super("the database in %s is damaged: %s; restore a snapshot, or remove the directory and rejoin the member"
-                    .formatted(folder, reason));
+                    .formatted(directory, reason));
         }
     }
 
     /** No read view became available within the caller's timeout. */
     public static final class TooManyViews extends BackendException {
-        TooManyViews(Path folder, int limit) {
-            super("all %d read transactions of the database in %s are in use".formatted(limit, folder));
+        TooManyViews(Path directory, int limit) {
+            super("all %d read transactions of the database in %s are in use".formatted(limit, directory));
         }
     }
 
     /** The database cannot be used, for example because of permissions, a disk failure or a version mismatch. */
     public static sealed class Unusable extends BackendException {
-        public Unusable(Path folder, String reason) {
-            super("the database in %s cannot be used: %s".formatted(folder, reason));
+        public Unusable(Path directory, String reason) {
+            super("the database in %s cannot be used: %s".formatted(directory, reason));
         }
     }
 
     /** An I/O error on a disk that has free space: a disk failure, or a short write just before space was freed. */
     static final class InputOutput extends Unusable {
-        private InputOutput(Path folder, String reason) {
-            super(folder, reason + "; check the kernel log for disk errors");
+        private InputOutput(Path directory, String reason) {
+            super(directory, reason + "; check the kernel log for disk errors");
         }
     }
 
     /** The backend is closed. */
     public static final class Closed extends BackendException {
-        Closed(Path folder) {
-            super("the database in %s is closed".formatted(folder));
+        Closed(Path directory) {
+            super("the database in %s is closed".formatted(directory));
         }
     }
 
-    static void check(int code, String act, Path folder, Lmdb lmdb) {
+    static void check(int code, String act, Path directory, Lmdb lmdb) {
         if (code != Lmdb.SUCCESS) {
-            throw of(code, act, folder, lmdb);
+            throw of(code, act, directory, lmdb);
         }
     }
 
-    static BackendException of(int code, String act, Path folder, Lmdb lmdb) {
+    static BackendException of(int code, String act, Path directory, Lmdb lmdb) {
         String reason = "%s: %s (%d)".formatted(act, lmdb.strerror(code), code);
         return switch (code) {
-            case MDB_MAP_FULL -> new NoSpace(folder, reason + "; compact, delete or raise the quota");
-            case ENOSPC, EDQUOT -> new NoSpace(folder, reason + "; free space on its disk");
-            case MDB_CORRUPTED, MDB_PAGE_NOTFOUND, MDB_INVALID -> new Corrupt(folder, reason);
-            case MDB_VERSION_MISMATCH -> new Unusable(folder, reason + "; it was written by a different LMDB version");
-            case MDB_READERS_FULL -> new Unusable(folder, reason + "; another process has it open");
-            case EIO -> inputOutput(folder, reason);
-            case EROFS -> new Unusable(folder, reason + "; the file system has become read-only");
-            default -> new Unusable(folder, reason);
+            case MDB_MAP_FULL -> new NoSpace(directory, reason + "; compact, delete or raise the quota");
+            case ENOSPC, EDQUOT -> new NoSpace(directory, reason + "; free space on its disk");
+            case MDB_CORRUPTED, MDB_PAGE_NOTFOUND, MDB_INVALID -> new Corrupt(directory, reason);
+            case MDB_VERSION_MISMATCH ->
+                new Unusable(directory, reason + "; it was written by a different LMDB version");
+            case MDB_READERS_FULL -> new Unusable(directory, reason + "; another process has it open");
+            case EIO -> inputOutput(directory, reason);
+            case EROFS -> new Unusable(directory, reason + "; the file system has become read-only");
+            default -> new Unusable(directory, reason);
         };
     }
 
     /** Converts a failure of code that writes database files without LMDB. */
-    public static BackendException of(IOException failure, Path folder) {
+    public static BackendException of(IOException failure, Path directory) {
         String reason = String.valueOf(failure);
         boolean isShortage = reason.contains("No space left on device") || reason.contains("Disk quota exceeded");
-        return isShortage ? new NoSpace(folder, reason + "; free space on its disk") : inputOutput(folder, reason);
+        return isShortage
+                ? new NoSpace(directory, reason + "; free space on its disk")
+                : inputOutput(directory, reason);
     }
 
     /** LMDB reports a short write on a full disk as an I/O error. */
-    private static BackendException inputOutput(Path folder, String reason) {
+    private static BackendException inputOutput(Path directory, String reason) {
         try {
-            long left = Files.getFileStore(folder).getUsableSpace();
+            long left = Files.getFileStore(directory).getUsableSpace();
             if (left < NEARLY_FULL_BYTES) {
-                return new NoSpace(folder, "%s; its disk has %d bytes left, free space on it".formatted(reason, left));
+                return new NoSpace(
+                        directory, "%s; its disk has %d bytes left, free space on it".formatted(reason, left));
             }
         } catch (IOException e) {
-            return new Unusable(folder, reason + "; failed to read the free space of its disk: " + e);
+            return new Unusable(directory, reason + "; failed to read the free space of its disk: " + e);
         }
-        return new InputOutput(folder, reason);
+        return new InputOutput(directory, reason);
     }
 }

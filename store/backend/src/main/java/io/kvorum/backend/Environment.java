@@ -35,7 +35,7 @@ final class Environment {
     private static final int SPARE_READERS = 8;
 
     final Lmdb lmdb;
-    final Path folder;
+    final Path directory;
     final MemorySegment handle;
     private final Map<String, Integer> tables;
     private final Map<Integer, ValueChecksum> seals = new HashMap<>();
@@ -44,15 +44,15 @@ final class Environment {
 
     private volatile Consumer<BackendException.Corrupt> onDamage = _ -> {};
 
-    private Environment(Lmdb lmdb, Path folder, MemorySegment handle, Map<String, Integer> tables) {
+    private Environment(Lmdb lmdb, Path directory, MemorySegment handle, Map<String, Integer> tables) {
         this.lmdb = lmdb;
-        this.folder = folder;
+        this.directory = directory;
         this.handle = handle;
         this.tables = tables;
     }
 
     static Environment open(Lmdb lmdb, BackendConfig config, int extraTables) {
-        FileCheck.check(config.folder());
+        FileCheck.check(config.directory());
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment out = arena.allocate(ADDRESS);
             check(lmdb.envCreate(out), "creating", config, lmdb);
@@ -60,10 +60,10 @@ final class Environment {
             try {
                 check(lmdb.envSetMapsize(env, config.mapBytes()), "sizing the map", config, lmdb);
                 check(lmdb.envSetMaxdbs(env, config.tables().size() + extraTables), "sizing", config, lmdb);
-                check(lmdb.envSetMaxreaders(env, config.mostViews() + SPARE_READERS), "sizing", config, lmdb);
-                MemorySegment path = arena.allocateFrom(config.folder().toString());
+                check(lmdb.envSetMaxreaders(env, config.maxViews() + SPARE_READERS), "sizing", config, lmdb);
+                MemorySegment path = arena.allocateFrom(config.directory().toString());
                 check(lmdb.envOpen(env, path, Lmdb.ENV_NO_TLS, FILE_MODE), "opening", config, lmdb);
-                Environment opened = new Environment(lmdb, config.folder(), env, new LinkedHashMap<>());
+                Environment opened = new Environment(lmdb, config.directory(), env, new LinkedHashMap<>());
                 opened.mendTail();
                 return opened;
             } catch (RuntimeException e) {
@@ -74,7 +74,7 @@ final class Environment {
     }
 
     private static void check(int code, String act, BackendConfig config, Lmdb lmdb) {
-        BackendException.check(code, act, config.folder(), lmdb);
+        BackendException.check(code, act, config.directory(), lmdb);
     }
 
     /**
@@ -84,17 +84,17 @@ final class Environment {
     private void mendTail() {
         long promised = sizeBytes();
         try (RandomAccessFile file =
-                new RandomAccessFile(folder.resolve(DATA_FILE).toFile(), "rw")) {
+                new RandomAccessFile(directory.resolve(DATA_FILE).toFile(), "rw")) {
             long found = file.length();
             if (promised - found > TAIL_NEVER_WRITTEN_BYTES) {
                 throw new BackendException.Corrupt(
-                        folder, "%s has %d bytes and should have %d".formatted(DATA_FILE, found, promised));
+                        directory, "%s has %d bytes and should have %d".formatted(DATA_FILE, found, promised));
             }
             if (found < promised) {
                 file.setLength(promised);
             }
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "failed to check the file size: " + e);
+            throw new BackendException.Unusable(directory, "failed to check the file size: " + e);
         }
     }
 
@@ -170,7 +170,7 @@ final class Environment {
 
     void check(int code, String act) {
         if (code != Lmdb.SUCCESS) {
-            BackendException failure = BackendException.of(code, act, folder, lmdb);
+            BackendException failure = BackendException.of(code, act, directory, lmdb);
             if (failure instanceof BackendException.Corrupt damage) {
                 onDamage.accept(damage);
             }
@@ -179,7 +179,7 @@ final class Environment {
     }
 
     BackendException.Corrupt damaged(String reason) {
-        var damage = new BackendException.Corrupt(folder, reason);
+        var damage = new BackendException.Corrupt(directory, reason);
         onDamage.accept(damage);
         return damage;
     }

@@ -42,16 +42,16 @@ final class FileCheck {
 
     private static final int INTEGER_KEYS = 8;
     private static final long NO_PAGE = -1;
-    private static final int MOST_DEPTH = 32;
+    private static final int MAX_DEPTH = 32;
 
-    private final Path folder;
+    private final Path directory;
     private final FileChannel file;
     private final int pageBytes;
     private final long lastPage;
     private final BitSet used = new BitSet();
 
-    private FileCheck(Path folder, FileChannel file, int pageBytes, long lastPage) {
-        this.folder = folder;
+    private FileCheck(Path directory, FileChannel file, int pageBytes, long lastPage) {
+        this.directory = directory;
         this.file = file;
         this.pageBytes = pageBytes;
         this.lastPage = lastPage;
@@ -63,45 +63,45 @@ final class FileCheck {
     }
 
     /** @throws BackendException.Corrupt if it is not safe to open the file; a missing or empty file is valid */
-    static void check(Path folder) {
-        Path path = folder.resolve(Environment.DATA_FILE);
+    static void check(Path directory) {
+        Path path = directory.resolve(Environment.DATA_FILE);
         if (!Files.exists(path) || ByteOrder.nativeOrder() != ByteOrder.LITTLE_ENDIAN) {
             return;
         }
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             if (file.size() > 0) {
-                check(folder, file);
+                check(directory, file);
             }
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "it cannot be read: " + e);
+            throw new BackendException.Unusable(directory, "it cannot be read: " + e);
         }
     }
 
-    private static void check(Path folder, FileChannel file) throws IOException {
-        byte[] first = read(file, 0, META_BYTES, folder);
+    private static void check(Path directory, FileChannel file) throws IOException {
+        byte[] first = read(file, 0, META_BYTES, directory);
         int pageBytes = i(first, HEADER + 24);
         if (pageBytes < 512 || pageBytes > 65536 || Integer.bitCount(pageBytes) != 1) {
-            throw new BackendException.Corrupt(folder, "invalid page size of %d bytes".formatted(pageBytes));
+            throw new BackendException.Corrupt(directory, "invalid page size of %d bytes".formatted(pageBytes));
         }
-        byte[] second = read(file, pageBytes, META_BYTES, folder);
-        requireMeta(first, 0, pageBytes, folder);
-        requireMeta(second, 1, pageBytes, folder);
+        byte[] second = read(file, pageBytes, META_BYTES, directory);
+        requireMeta(first, 0, pageBytes, directory);
+        requireMeta(second, 1, pageBytes, directory);
         byte[] newer = transaction(first) >= transaction(second) ? first : second;
         long lastPage = l(newer, META_BYTES - 16);
         if (lastPage < 1 || lastPage > Integer.MAX_VALUE - 1) {
-            throw new BackendException.Corrupt(folder, "invalid last page number %d".formatted(lastPage));
+            throw new BackendException.Corrupt(directory, "invalid last page number %d".formatted(lastPage));
         }
-        new FileCheck(folder, file, pageBytes, lastPage).walk(newer);
+        new FileCheck(directory, file, pageBytes, lastPage).walk(newer);
     }
 
-    private static void requireMeta(byte[] meta, int page, int pageBytes, Path folder) {
+    private static void requireMeta(byte[] meta, int page, int pageBytes, Path directory) {
         boolean isRight = l(meta, 0) == page
                 && i(meta, HEADER) == MAGIC
                 && (i(meta, HEADER + 4) & 0xffff) == 1
                 && i(meta, HEADER + 24) == pageBytes
                 && s(meta, HEADER + 24 + 4) == INTEGER_KEYS;
         if (!isRight) {
-            throw new BackendException.Corrupt(folder, "meta page %d is invalid".formatted(page));
+            throw new BackendException.Corrupt(directory, "meta page %d is invalid".formatted(page));
         }
     }
 
@@ -149,7 +149,7 @@ final class FileCheck {
             if (root == NO_PAGE) {
                 require(depth == 0, "is %d deep, but empty", depth);
             } else {
-                require(depth > 0 && depth <= MOST_DEPTH, "is %d deep", depth);
+                require(depth > 0 && depth <= MAX_DEPTH, "is %d deep", depth);
                 page(root, depth);
             }
             require(
@@ -246,7 +246,7 @@ final class FileCheck {
 
         private byte[] take(long number, int pagesRead, int pages) throws IOException {
             mark(number, pages);
-            byte[] content = read(file, number * pageBytes, pagesRead * pageBytes, folder);
+            byte[] content = read(file, number * pageBytes, pagesRead * pageBytes, directory);
             require(l(content, 0) == number, "has page %d where %d should be", l(content, 0), number);
             return content;
         }
@@ -278,17 +278,18 @@ final class FileCheck {
 
         private void require(boolean isRight, String what, Object... values) {
             if (!isRight) {
-                throw new BackendException.Corrupt(folder, "the tree of %s %s".formatted(name, what.formatted(values)));
+                throw new BackendException.Corrupt(
+                        directory, "the tree of %s %s".formatted(name, what.formatted(values)));
             }
         }
     }
 
-    private static byte[] read(FileChannel file, long at, int bytes, Path folder) throws IOException {
+    private static byte[] read(FileChannel file, long at, int bytes, Path directory) throws IOException {
         var content = ByteBuffer.allocate(bytes);
         while (content.hasRemaining()) {
             if (file.read(content, at + content.position()) < 0) {
                 throw new BackendException.Corrupt(
-                        folder, "the file is truncated before byte %d".formatted(at + bytes));
+                        directory, "the file is truncated before byte %d".formatted(at + bytes));
             }
         }
         return content.array();

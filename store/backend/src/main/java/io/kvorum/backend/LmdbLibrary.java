@@ -16,7 +16,7 @@ final class LmdbLibrary {
 
     private LmdbLibrary() {}
 
-    static Path locate(Path folder) {
+    static Path locate(Path directory) {
         String given = System.getProperty(PATH_PROPERTY);
         if (given != null) {
             return Path.of(given).toAbsolutePath();
@@ -26,23 +26,23 @@ final class LmdbLibrary {
         try (InputStream in = LmdbLibrary.class.getClassLoader().getResourceAsStream(resource)) {
             if (in == null) {
                 throw new BackendException.Unusable(
-                        folder,
+                        directory,
                         "no LMDB library is bundled for " + platform + "; specify one with -D" + PATH_PROPERTY + "=");
             }
-            return unpack(in.readAllBytes(), folder, "liblmdb-" + VERSION + "-" + platform + ".so");
+            return unpack(in.readAllBytes(), directory, "liblmdb-" + VERSION + "-" + platform + ".so");
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "failed to extract the LMDB library: " + e);
+            throw new BackendException.Unusable(directory, "failed to extract the LMDB library: " + e);
         }
     }
 
     /** Replaces a partial file left by a crash. The atomic rename makes concurrent starts safe. */
-    private static Path unpack(byte[] content, Path folder, String name) throws IOException {
-        Files.createDirectories(folder);
-        Path target = folder.resolve(name).toAbsolutePath();
+    private static Path unpack(byte[] content, Path directory, String name) throws IOException {
+        Files.createDirectories(directory);
+        Path target = directory.resolve(name).toAbsolutePath();
         if (Files.exists(target) && Arrays.equals(Files.readAllBytes(target), content)) {
             return target;
         }
-        Path fresh = folder.resolve(name + "." + ProcessHandle.current().pid());
+        Path fresh = directory.resolve(name + "." + ProcessHandle.current().pid());
         Files.write(fresh, content);
         AtomicFile.publish(fresh, target);
         return target;

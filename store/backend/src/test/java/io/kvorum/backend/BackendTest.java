@@ -24,7 +24,7 @@ class BackendTest {
     private static final Duration SOON = Duration.ofSeconds(5);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void whatWasCommittedIsThereAfterReopeningTogetherWithItsPosition() {
@@ -119,7 +119,7 @@ class BackendTest {
 
     @Test
     void fullMapChangesNothingAndReportsTheRemedy() {
-        try (Backend backend = Backend.open(config(folder.resolve("db"), 1 << 20, 2))) {
+        try (Backend backend = Backend.open(config(directory.resolve("db"), 1 << 20, 2))) {
             commit(backend, 1, "a", "1");
 
             assertThatThrownBy(() -> commit(backend, 2, "big", "x".repeat(2 << 20)))
@@ -134,7 +134,7 @@ class BackendTest {
 
     @Test
     void aCopyHoldsOneMomentWithItsPosition() throws IOException {
-        Path copy = Files.createDirectory(folder.resolve("copy"));
+        Path copy = Files.createDirectory(directory.resolve("copy"));
         try (Backend backend = open(8)) {
             commit(backend, 1, "a", "1");
             backend.copyTo(copy);
@@ -170,7 +170,7 @@ class BackendTest {
             }
         }
         try (RandomAccessFile file =
-                new RandomAccessFile(folder.resolve("db/data.mdb").toFile(), "rw")) {
+                new RandomAccessFile(directory.resolve("db/data.mdb").toFile(), "rw")) {
             file.setLength(1 << 20);
         }
         assertThatThrownBy(() -> open(8))
@@ -180,8 +180,8 @@ class BackendTest {
 
     @Test
     void fileThatIsNotADatabaseIsRejected() throws IOException {
-        Files.createDirectories(folder.resolve("db"));
-        Files.write(folder.resolve("db/data.mdb"), new byte[1 << 16]);
+        Files.createDirectories(directory.resolve("db"));
+        Files.write(directory.resolve("db/data.mdb"), new byte[1 << 16]);
 
         assertThatThrownBy(() -> open(8)).isInstanceOf(BackendException.Corrupt.class);
     }
@@ -198,7 +198,7 @@ class BackendTest {
     }
 
     private List<Path> libraries() throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("lib"))) {
+        try (Stream<Path> files = Files.list(directory.resolve("lib"))) {
             return files.toList();
         }
     }
@@ -213,12 +213,12 @@ class BackendTest {
         assertThatThrownBy(() -> commit(backend, 1, "a", "1")).isInstanceOf(BackendException.Closed.class);
     }
 
-    private Backend open(int mostViews) {
-        return Backend.open(config(folder.resolve("db"), 1 << 26, mostViews));
+    private Backend open(int maxViews) {
+        return Backend.open(config(directory.resolve("db"), 1 << 26, maxViews));
     }
 
-    private BackendConfig config(Path database, long mapBytes, int mostViews) {
-        return new BackendConfig(database, folder.resolve("lib"), mapBytes, List.of("t"), mostViews);
+    private BackendConfig config(Path database, long mapBytes, int maxViews) {
+        return new BackendConfig(database, directory.resolve("lib"), mapBytes, List.of("t"), maxViews);
     }
 
     private static void commit(Backend backend, long index, String key, String value) {

@@ -21,7 +21,7 @@ class DamageTest {
     private static final Duration SOON = Duration.ofSeconds(5);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void corruptValueIsRejectedAndReported() throws IOException {
@@ -82,10 +82,10 @@ class DamageTest {
         long seed = Long.getLong("kvorum.seed", System.nanoTime());
         Random random = new Random(seed);
         Map<Bytes, Bytes> written = fill(random);
-        Path file = folder.resolve("db/data.mdb");
+        Path file = directory.resolve("db/data.mdb");
         byte[] whole = Files.readAllBytes(file);
         assertThat(read()).isEqualTo(written);
-        int refused = 0;
+        int rejected = 0;
         for (int round = 0; round < 150; round++) {
             byte[] damaged = Files.readAllBytes(file).clone();
             System.arraycopy(whole, 0, damaged, 0, whole.length);
@@ -99,11 +99,11 @@ class DamageTest {
             try {
                 assertThat(read()).as("seed %d, round %d", seed, round).isEqualTo(written);
             } catch (BackendException e) {
-                refused++;
+                rejected++;
             }
             Files.write(file, whole);
         }
-        assertThat(refused).as("seed %d", seed).isGreaterThan(20);
+        assertThat(rejected).as("seed %d", seed).isGreaterThan(20);
     }
 
     /** Several tables, deep trees, large values, free pages. */
@@ -160,7 +160,7 @@ class DamageTest {
 
     /** All copies of the text in the file, old pages included. */
     private void flip(String text, int at) throws IOException {
-        Path file = folder.resolve("db/data.mdb");
+        Path file = directory.resolve("db/data.mdb");
         byte[] content = Files.readAllBytes(file);
         String seen = new String(content, StandardCharsets.ISO_8859_1);
         int found = seen.indexOf(text);
@@ -172,6 +172,7 @@ class DamageTest {
     }
 
     private Backend open() {
-        return Backend.open(new BackendConfig(folder.resolve("db"), folder.resolve("lib"), 1 << 26, List.of("t"), 8));
+        return Backend.open(
+                new BackendConfig(directory.resolve("db"), directory.resolve("lib"), 1 << 26, List.of("t"), 8));
     }
 }

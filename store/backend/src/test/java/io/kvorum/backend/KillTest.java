@@ -18,7 +18,7 @@ class KillTest {
     private static final int ROUNDS = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void acknowledgedBatchesSurviveAKillAndAreAtomic() throws Exception {
@@ -31,7 +31,7 @@ class KillTest {
     }
 
     private long writeAndKill(int afterBytes) throws IOException, InterruptedException {
-        Path said = folder.resolve("said");
+        Path said = directory.resolve("said");
         Files.deleteIfExists(said);
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -42,7 +42,7 @@ class KillTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Writer.class.getName(),
-                        folder.toString())
+                        directory.toString())
                 .redirectOutput(said.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -66,7 +66,7 @@ class KillTest {
     }
 
     private long check(long acknowledged) {
-        try (Backend backend = open(folder);
+        try (Backend backend = open(directory);
                 ReadView view = backend.view(Duration.ofSeconds(5))) {
             long applied = backend.applied().index();
             assertThat(applied).isGreaterThanOrEqualTo(acknowledged);
@@ -80,8 +80,9 @@ class KillTest {
         }
     }
 
-    private static Backend open(Path folder) {
-        return Backend.open(new BackendConfig(folder.resolve("db"), folder.resolve("lib"), 1 << 28, List.of("t"), 4));
+    private static Backend open(Path directory) {
+        return Backend.open(
+                new BackendConfig(directory.resolve("db"), directory.resolve("lib"), 1 << 28, List.of("t"), 4));
     }
 
     /** The child process, which commits batches of two keys in a loop. */

@@ -21,7 +21,7 @@ public final class Accounts {
     private static final int BCRYPT_COST = 10;
 
     /** The limit of bcrypt. */
-    private static final int MOST_PASSWORD_BYTES = 72;
+    private static final int MAX_PASSWORD_BYTES = 72;
 
     private static final int SALT_BYTES = 16;
     private static final int TOKEN_LETTERS = 16;
@@ -47,7 +47,7 @@ public final class Accounts {
         // Not checked in the state machine: members of an earlier release would accept it and diverge.
         if (change instanceof AuthChange.GrantPermission grant
                 && !grant.permission().hasKeys()) {
-            throw new StoreException.AuthRefused(AuthProblem.INVALID_MANAGEMENT);
+            throw new StoreException.AuthRejected(AuthProblem.INVALID_MANAGEMENT);
         }
         proposer.propose(allowance.of(new Command.ChangeAuth(change)), null);
     }
@@ -59,9 +59,9 @@ public final class Accounts {
      */
     public AuthChange.Secret hashed(String password) {
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MOST_PASSWORD_BYTES) {
+        if (bytes > MAX_PASSWORD_BYTES) {
             throw new StoreException.Invalid("password length exceeds %d bytes: it has %d; choose a shorter one"
-                    .formatted(MOST_PASSWORD_BYTES, bytes));
+                    .formatted(MAX_PASSWORD_BYTES, bytes));
         }
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
@@ -76,11 +76,11 @@ public final class Accounts {
     public AuthChange.Secret authenticate(String name, String password) {
         AuthState state = state();
         if (!state.isEnabled()) {
-            throw new StoreException.AuthRefused(AuthProblem.NOT_ENABLED);
+            throw new StoreException.AuthRejected(AuthProblem.NOT_ENABLED);
         }
         AuthUser user = state.users().get(name);
         if (user == null || !user.hasPassword() || !matches(user, password)) {
-            throw new StoreException.AuthRefused(AuthProblem.AUTH_FAILED);
+            throw new StoreException.AuthRejected(AuthProblem.AUTH_FAILED);
         }
         StringBuilder token = new StringBuilder();
         for (int i = 0; i < TOKEN_LETTERS; i++) {

@@ -33,7 +33,7 @@ final class AppliedBatch {
     private static final Logger log = LoggerFactory.getLogger(AppliedBatch.class);
 
     /** The unflushed backlog is checked after this many bytes, to bound memory while a long log is replayed. */
-    private static final long MOST_BYTES_AT_ONCE = 8 << 20;
+    private static final long MAX_BYTES_AT_ONCE = 8 << 20;
 
     private final List<Committed> batch;
     private final Replica.Writer writer;
@@ -133,7 +133,7 @@ final class AppliedBatch {
         int reached = next;
         try (LayeredState state = writer.state()) {
             Changes changes = new Changes(state);
-            while (reached < end && changes.bytes() < MOST_BYTES_AT_ONCE) {
+            while (reached < end && changes.bytes() < MAX_BYTES_AT_ONCE) {
                 next = reached;
                 Committed committed = batch.get(reached++);
                 // A snapshot may be newer than the log's position: entries that it covers must not be applied twice.
@@ -172,9 +172,9 @@ final class AppliedBatch {
             commit(new Changes(state), committed.position());
         }
         Entry entry = EntryCodec.decode(committed.entry());
-        Outcome refused = new Outcome.Malformed(
+        Outcome rejected = new Outcome.Malformed(
                 "the datastore failed to apply the request and made no change: " + failure.getMessage());
-        Applied applied = new Applied(writer.revision(), refused, List.of());
+        Applied applied = new Applied(writer.revision(), rejected, List.of());
         results.add(new Result(entry, new ProposalResult.Done(applied), applied));
     }
 }

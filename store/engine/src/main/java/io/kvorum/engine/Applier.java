@@ -131,7 +131,7 @@ final class Applier implements StateMachine {
     }
 
     private void tell(Command command, Outcome outcome) {
-        if (outcome instanceof Outcome.Refused) {
+        if (outcome instanceof Outcome.Rejected) {
             return;
         }
         switch (command) {
@@ -186,15 +186,15 @@ final class Applier implements StateMachine {
     }
 
     @Override
-    public LogPosition saveSnapshot(Path folder) {
+    public LogPosition saveSnapshot(Path directory) {
         parts.committer().flush();
-        return currentReplica.save(folder);
+        return currentReplica.save(directory);
     }
 
     @Override
-    public void loadSnapshot(Path folder) {
+    public void loadSnapshot(Path directory) {
         try {
-            parts.committer().patiently(() -> currentReplica.replace(folder));
+            parts.committer().patiently(() -> currentReplica.replace(directory));
         } catch (RuntimeException | Error e) {
             failed("failed to load a snapshot", e);
             throw e;

@@ -26,7 +26,7 @@ final class Committer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Committer.class);
 
     /** Above this size, applying waits for a flush. */
-    private static final long MOST_PENDING_BYTES = 32 << 20;
+    private static final long MAX_PENDING_BYTES = 32 << 20;
 
     /** Above this size, a flush starts early, to keep transactions and restarts short. */
     private static final long PLENTY_BYTES = 4 << 20;
@@ -60,7 +60,7 @@ final class Committer implements AutoCloseable {
 
     /** Flushes if too much is pending in memory. Call it before applying more entries, without the write lock. */
     void makeRoom(Replica replica) {
-        if (replica.pendingBytes() > MOST_PENDING_BYTES) {
+        if (replica.pendingBytes() > MAX_PENDING_BYTES) {
             flushPatiently(replica);
         }
     }

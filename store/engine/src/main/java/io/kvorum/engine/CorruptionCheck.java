@@ -33,7 +33,7 @@ final class CorruptionCheck implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(CorruptionCheck.class);
     private static final Duration AFTER_ELECTION = Duration.ofSeconds(20);
     private static final Duration EVERY = Duration.ofMinutes(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final ReplicatedLog log;
     private final Maintenance upkeep;
@@ -132,7 +132,7 @@ final class CorruptionCheck implements AutoCloseable {
         ByteWriter question = new ByteWriter(16);
         question.number(own.upTo().value());
         try {
-            Bytes answer = log.ask(member, question.toBytes(), PATIENCE);
+            Bytes answer = log.ask(member, question.toBytes(), TIMEOUT);
             if (answer.isEmpty()) {
                 return null;
             }

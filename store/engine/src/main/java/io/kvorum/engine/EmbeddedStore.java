@@ -281,8 +281,8 @@ public final class EmbeddedStore implements Store {
 
     @Override
     public boolean isCurrent(Key key, Revision modified) {
-        health.refuseReadsIfStopped();
-        quota.refuseWhenCorrupt();
+        health.rejectReadsIfStopped();
+        quota.rejectWhenCorrupt();
         Replica replica = currentReplica.get();
         return replica.reader().isModifiedAt(key, modified, replica.newest());
     }
@@ -307,7 +307,7 @@ public final class EmbeddedStore implements Store {
                     Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
         }
         if (txn.puts()) {
-            quota.refuseWhenFull();
+            quota.rejectWhenFull();
         }
         TxnRules rules = rulesFor(txn);
         return new ValueCopyLimit(this, config.maxRequestBytes())
@@ -430,7 +430,7 @@ public final class EmbeddedStore implements Store {
     private StateSnapshot frozen() {
         long deadline = System.nanoTime() + config.requestDeadline().toNanos();
         while (true) {
-            health.refuseReadsIfStopped();
+            health.rejectReadsIfStopped();
             Replica replica = currentReplica.get();
             List<ClusterMember> known = members.all();
             long sizeInUseBytes = replica.sizeInUseBytes();
@@ -455,17 +455,17 @@ public final class EmbeddedStore implements Store {
 
     @Override
     public WatchStream watch(WatchRequest request) {
-        refuseUnwatchable(request);
+        rejectUnwatchable(request);
         return new SingleWatch(hub, request);
     }
 
     /** Creates a group of watches that one thread reads. */
     public <T> WatchGroup<T> watches() {
-        return new WatchGroup<>(hub, this::refuseUnwatchable);
+        return new WatchGroup<>(hub, this::rejectUnwatchable);
     }
 
-    private void refuseUnwatchable(WatchRequest request) {
-        health.refuseReadsIfStopped();
+    private void rejectUnwatchable(WatchRequest request) {
+        health.rejectReadsIfStopped();
         Revision compacted = currentReplica.get().compacted();
         if (!request.start().equals(Revision.ZERO) && request.start().isBefore(compacted)) {
             throw new StoreException.Compacted(compacted);
@@ -474,15 +474,15 @@ public final class EmbeddedStore implements Store {
 
     @Override
     public Revision readBarrier() {
-        health.refuseReadsIfStopped();
+        health.rejectReadsIfStopped();
         readRounds.await();
         return currentReplica.get().newest();
     }
 
     @Override
-    public Revision readBarrier(Duration patience) {
-        health.refuseReadsIfStopped();
-        readRounds.await(patience, () -> leaderlessSince().isPresent());
+    public Revision readBarrier(Duration timeout) {
+        health.rejectReadsIfStopped();
+        readRounds.await(timeout, () -> leaderlessSince().isPresent());
         return currentReplica.get().newest();
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Flushes a fixed time after the first pending change, on a dedicated thread that sleeps while nothing is pending. */
 final class FlushThread implements FlushSchedule {
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** A member that restarts without a quorum serves what is in the file, so changes get there soon. */
     private static final Duration DELAY = Duration.ofSeconds(1);
@@ -51,7 +51,7 @@ final class FlushThread implements FlushSchedule {
     public void close(Runnable flush) {
         thread.shutdown();
         try {
-            if (thread.awaitTermination(CLOSE_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (thread.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 flush.run();
             }
         } catch (InterruptedException e) {

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 /** Maintenance operations on a member: hash, defragment, alarms and leadership transfer. Thread-safe; calls block. */
 public final class Maintenance {
     /** The time to wait for a snapshot that is being saved. */
-    private static final Duration DEFRAGMENT_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration DEFRAGMENT_TIMEOUT = Duration.ofSeconds(30);
 
     private final CurrentReplica currentReplica;
     private final Proposer proposer;
@@ -93,12 +93,12 @@ public final class Maintenance {
      * @throws StoreException.Occupied if a snapshot that is being saved takes too long
      */
     public void defragment() {
-        defragment(DEFRAGMENT_PATIENCE);
+        defragment(DEFRAGMENT_TIMEOUT);
     }
 
-    void defragment(Duration patience) {
+    void defragment(Duration timeout) {
         try {
-            currentReplica.defragment(patience);
+            currentReplica.defragment(timeout);
         } catch (BackendException e) {
             throw new StoreException.Stopped("defragmentation failed: " + e.getMessage());
         }
@@ -135,13 +135,13 @@ public final class Maintenance {
     /** Transfers leadership to another voter. Works only on the leader. */
     public void moveLeader(MemberId to) {
         if (!log.leadership().isSelf()) {
-            throw new StoreException.MembersRefused(
-                    StoreException.MembersRefused.Reason.NOT_LEADER, "only the leader can transfer leadership");
+            throw new StoreException.MembersRejected(
+                    StoreException.MembersRejected.Reason.NOT_LEADER, "only the leader can transfer leadership");
         }
         boolean canLead = log.members().stream().anyMatch(member -> member.id().equals(to) && !member.isLearner());
         if (!canLead) {
-            throw new StoreException.MembersRefused(
-                    StoreException.MembersRefused.Reason.BAD_SUCCESSOR, "member " + to + " is not a voting member");
+            throw new StoreException.MembersRejected(
+                    StoreException.MembersRejected.Reason.BAD_SUCCESSOR, "member " + to + " is not a voting member");
         }
         if (to.equals(log.self())) {
             return;
@@ -149,8 +149,8 @@ public final class Maintenance {
         try {
             log.transferLeadership(to, config.requestDeadline());
         } catch (LogUnavailable | IllegalArgumentException e) {
-            throw new StoreException.MembersRefused(
-                    StoreException.MembersRefused.Reason.UNAVAILABLE, String.valueOf(e.getMessage()));
+            throw new StoreException.MembersRejected(
+                    StoreException.MembersRejected.Reason.UNAVAILABLE, String.valueOf(e.getMessage()));
         }
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  */
 final class SweepPace {
     static final int FEWEST_RECORDS = 10;
-    static final int MOST_RECORDS = 1000;
+    static final int MAX_RECORDS = 1000;
 
     /** A step that was slow because the disk hung or the process was stopped does not predict the next one. */
     static final Duration LONGEST_REST = Duration.ofSeconds(1);
@@ -35,7 +35,7 @@ final class SweepPace {
      */
     void adapt(Duration step, boolean isAwaited) {
         boolean isShort = step.compareTo(SHORT_STEP) < 0;
-        records = Math.clamp(isShort ? records * 2L : records / 2, FEWEST_RECORDS, MOST_RECORDS);
+        records = Math.clamp(isShort ? records * 2L : records / 2, FEWEST_RECORDS, MAX_RECORDS);
         Duration wanted = isAwaited ? step : step.multipliedBy(REST_FACTOR);
         rest = wanted.compareTo(LONGEST_REST) < 0 ? wanted : LONGEST_REST;
     }

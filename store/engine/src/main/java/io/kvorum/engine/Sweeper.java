@@ -74,8 +74,8 @@ final class Sweeper implements AutoCloseable {
     }
 
     /** Waits until nothing compacted is left, or the time is up. */
-    void awaitIdle(Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    void awaitIdle(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         boolean[] isBusy = {true};
         waiting.incrementAndGet();
         try {

@@ -26,14 +26,14 @@ class AccountsTest {
     private static final String LONGER = LONGEST + "q";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestStore script;
     private Accounts accounts;
 
     @BeforeEach
     void open() {
-        script = TestStore.in(folder);
+        script = TestStore.in(directory);
         accounts = script.store().accounts();
     }
 
@@ -46,7 +46,7 @@ class AccountsTest {
     void passwordIsAcceptedOnlyIfItCanAuthenticate() {
         enableWithRoot(accounts.hashed(LONGEST));
         assertThat(accounts.authenticate(AuthState.ROOT, LONGEST).text()).isNotEmpty();
-        refuses(() -> accounts.authenticate(AuthState.ROOT, "p".repeat(71)), AuthProblem.AUTH_FAILED);
+        rejects(() -> accounts.authenticate(AuthState.ROOT, "p".repeat(71)), AuthProblem.AUTH_FAILED);
 
         assertThatThrownBy(() -> accounts.hashed(LONGER))
                 .isInstanceOf(StoreException.Invalid.class)
@@ -66,16 +66,16 @@ class AccountsTest {
     void passwordHashInUnknownFormatNeverAuthenticates() {
         enableWithRoot(new AuthChange.Secret("no hash"));
 
-        refuses(() -> accounts.authenticate(AuthState.ROOT, "no hash"), AuthProblem.AUTH_FAILED);
+        rejects(() -> accounts.authenticate(AuthState.ROOT, "no hash"), AuthProblem.AUTH_FAILED);
     }
 
     @Test
     void permissionWithoutKeyIsRejected() {
         change(new AuthChange.AddRole("r"));
 
-        refuses(() -> grant("", ""), AuthProblem.INVALID_MANAGEMENT);
-        refuses(() -> grant("b", "a"), AuthProblem.INVALID_MANAGEMENT);
-        refuses(() -> grant("b", "b"), AuthProblem.INVALID_MANAGEMENT);
+        rejects(() -> grant("", ""), AuthProblem.INVALID_MANAGEMENT);
+        rejects(() -> grant("b", "a"), AuthProblem.INVALID_MANAGEMENT);
+        rejects(() -> grant("b", "b"), AuthProblem.INVALID_MANAGEMENT);
         grant("a", "");
         grant("a", "b");
         grant("a", "\0");
@@ -92,14 +92,14 @@ class AccountsTest {
         Alarm alarm = new Alarm(9, Alarm.Kind.NO_SPACE);
         Maintenance upkeep = script.store().upkeep();
 
-        refuses(() -> script.store().compact(new Revision(2), before), AuthProblem.OLD_REVISION);
-        refuses(() -> upkeep.raise(alarm, before), AuthProblem.OLD_REVISION);
+        rejects(() -> script.store().compact(new Revision(2), before), AuthProblem.OLD_REVISION);
+        rejects(() -> upkeep.raise(alarm, before), AuthProblem.OLD_REVISION);
         assertThat(upkeep.alarms()).isEmpty();
 
         AuthCheck now = new AuthCheck(accounts.state().revision());
         script.store().compactPhysically(new Revision(2), now);
         upkeep.raise(alarm, now);
-        refuses(() -> upkeep.end(alarm, before), AuthProblem.OLD_REVISION);
+        rejects(() -> upkeep.end(alarm, before), AuthProblem.OLD_REVISION);
         upkeep.end(alarm, now);
         assertThat(upkeep.alarms()).isEmpty();
         assertThat(script.store().status().compacted()).isEqualTo(new Revision(2));
@@ -124,10 +124,10 @@ class AccountsTest {
         accounts.change(change, allowance);
     }
 
-    private static void refuses(ThrowingCallable act, AuthProblem problem) {
+    private static void rejects(ThrowingCallable act, AuthProblem problem) {
         assertThatThrownBy(act)
                 .isInstanceOfSatisfying(
-                        StoreException.AuthRefused.class,
-                        refused -> assertThat(refused.problem()).isEqualTo(problem));
+                        StoreException.AuthRejected.class,
+                        rejected -> assertThat(rejected.problem()).isEqualTo(problem));
     }
 }

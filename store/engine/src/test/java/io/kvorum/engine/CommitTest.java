@@ -11,6 +11,7 @@ import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Proposal;
+import io.kvorum.raft.Proposal.Rejection;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Revisioned;
 import io.kvorum.store.StoreException;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how the store handles the outcomes that the Raft log reports. */
 public class CommitTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final SimulatedLog log = new SimulatedLog(42);
 
@@ -66,22 +67,23 @@ public class CommitTest {
     @Test
     void eachProposalFailureHasADistinctException() {
         try (TestStore script = open("a")) {
-            assertRefusal(script, new Proposal.Refusal.Busy(), StoreException.Busy.class);
-            assertRefusal(script, new Proposal.Refusal.NoLeader(), StoreException.NoQuorum.class);
-            assertRefusal(script, new Proposal.Refusal.Unknown("moved"), StoreException.OutcomeUnknown.class);
-            assertRefusal(script, new Proposal.Refusal.DiskFull("no space"), StoreException.DiskFull.class);
-            assertRefusal(script, new Proposal.Refusal.Stopped("broken"), StoreException.Stopped.class);
+            assertRejection(script, new Proposal.Rejection.Busy(), StoreException.Busy.class);
+            assertRejection(script, new Proposal.Rejection.NoLeader(), StoreException.NoQuorum.class);
+            assertRejection(script, new Proposal.Rejection.Unknown("moved"), StoreException.OutcomeUnknown.class);
+            assertRejection(script, new Proposal.Rejection.DiskFull("no space"), StoreException.DiskFull.class);
+            assertRejection(script, new Proposal.Rejection.Stopped("broken"), StoreException.Stopped.class);
         }
     }
 
-    private void assertRefusal(TestStore script, Proposal.Refusal refusal, Class<? extends StoreException> expected) {
-        log.refuse(refusal);
+    private void assertRejection(
+            TestStore script, Proposal.Rejection rejection, Class<? extends StoreException> expected) {
+        log.reject(rejection);
         assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(expected);
     }
 
     @Test
     void aWriteThatIsNotAppliedInTimeTimesOut() {
-        EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMillis(50));
+        EngineConfig config = EngineConfig.in(directory).withRequestDeadline(Duration.ofMillis(50));
         try (TestStore script = TestStore.on(config, log)) {
             log.hold();
 
@@ -106,15 +108,15 @@ public class CommitTest {
 
     @Test
     void asyncPutFailsLikeABlockingPut() {
-        EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMillis(50));
+        EngineConfig config = EngineConfig.in(directory).withRequestDeadline(Duration.ofMillis(50));
         try (TestStore script = TestStore.on(config, log)) {
-            log.refuse(new Proposal.Refusal.NoLeader());
+            log.reject(new Proposal.Rejection.NoLeader());
             assertThat(begin(script))
                     .failsWithin(Duration.ofSeconds(10))
                     .withThrowableThat()
                     .withCauseInstanceOf(StoreException.NoQuorum.class);
 
-            log.refuse(null);
+            log.reject(null);
             log.hold();
             assertThat(begin(script))
                     .failsWithin(Duration.ofSeconds(10))
@@ -239,14 +241,14 @@ public class CommitTest {
         }
 
         @Override
-        public void refused(Refusal refusal) {
+        public void rejected(Rejection rejection) {
             throw new AssertionError("not refused by this log");
         }
     }
 
     @Test
     void snapshotReplacesTheStateAndWatchesContinue() throws Exception {
-        Path snapshot = Files.createDirectory(folder.resolve("snapshot"));
+        Path snapshot = Files.createDirectory(directory.resolve("snapshot"));
         LogPosition saved;
         try (TestStore source = open("a")) {
             source.put("a/1", "x");
@@ -258,7 +260,7 @@ public class CommitTest {
         assertThat(saved).isEqualTo(new LogPosition(1, 3));
 
         SimulatedLog emptyLog = new SimulatedLog(1);
-        try (TestStore behind = TestStore.on(EngineConfig.in(folder.resolve("b")), emptyLog);
+        try (TestStore behind = TestStore.on(EngineConfig.in(directory.resolve("b")), emptyLog);
                 WatchStream watch = behind.watch("a/", 2)) {
             assertThat(watch.next(Duration.ofMillis(1))).isEmpty();
             emptyLog.loadSnapshot(snapshot);
@@ -267,17 +269,17 @@ public class CommitTest {
             assertThat(behind.keys("a")).containsExactly("a/1");
             assertThat(behind.store().memberStatus().appliedIndex()).isEqualTo(3);
         }
-        try (TestStore again = TestStore.on(EngineConfig.in(folder.resolve("b")), new SimulatedLog(1))) {
+        try (TestStore again = TestStore.on(EngineConfig.in(directory.resolve("b")), new SimulatedLog(1))) {
             assertThat(again.keys("a")).containsExactly("a/1");
         }
     }
 
     private TestStore open(String name) {
-        return TestStore.on(EngineConfig.in(folder.resolve(name)), log);
+        return TestStore.on(EngineConfig.in(directory.resolve(name)), log);
     }
 
     public static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + StoreCalls.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + StoreCalls.TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("the condition came in time").isLessThan(deadline);
             Thread.onSpinWait();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the {@link Store} conformance suite on the embedded store. */
 class ConformanceTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Store open(EngineConfig config) {
         return EmbeddedStore.open(config, new SingleMemberLog(), InstantSource.system());
@@ -31,7 +31,7 @@ class ConformanceTest {
     class ReadsAndWrites extends StoreConformance {
         @Override
         protected Store open() {
-            return ConformanceTest.open(EngineConfig.in(folder));
+            return ConformanceTest.open(EngineConfig.in(directory));
         }
 
         /** As in etcd. Other stores may create a revision for each write. */
@@ -49,7 +49,7 @@ class ConformanceTest {
     class WatchesFedFromMemory extends WatchConformance {
         @Override
         protected Store open() {
-            return ConformanceTest.open(EngineConfig.in(folder));
+            return ConformanceTest.open(EngineConfig.in(directory));
         }
     }
 
@@ -57,7 +57,7 @@ class ConformanceTest {
     class WatchesFedFromDisk extends WatchConformance {
         @Override
         protected Store open() {
-            return ConformanceTest.open(EngineConfig.in(folder).withHistoryBytes(WatchTest.LITTLE));
+            return ConformanceTest.open(EngineConfig.in(directory).withHistoryBytes(WatchTest.LITTLE));
         }
     }
 }

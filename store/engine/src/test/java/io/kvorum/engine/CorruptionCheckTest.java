@@ -32,7 +32,7 @@ class CorruptionCheckTest {
     private static final MemberId THIRD = new MemberId(3);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void membersThatAgreeRaiseNoAlarm() {
@@ -79,7 +79,7 @@ class CorruptionCheckTest {
     }
 
     private TestStore written() {
-        TestStore script = TestStore.in(folder);
+        TestStore script = TestStore.in(directory);
         script.put("a", "1");
         script.put("b", "2");
         return script;

@@ -25,11 +25,11 @@ class DamagedStoreTest {
     private static final String VALUE = "a value that is easily found in the file";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void memberThatReadsCorruptDataStopsAndReportsTheRemedy() throws IOException {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("damaged", VALUE);
             script.put("whole", "another");
             script.store().upkeep().hashEverything(); // flushes everything
@@ -47,20 +47,20 @@ class DamagedStoreTest {
 
     @Test
     void aDamagedFileIsFoundAtTheStart() throws IOException {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("damaged", VALUE);
         }
         flip(VALUE);
 
-        assertThatThrownBy(() -> TestStore.in(folder))
+        assertThatThrownBy(() -> TestStore.in(directory))
                 .isInstanceOf(BackendException.Corrupt.class)
                 .hasMessageContaining("join");
     }
 
     @Test
     void scrubberFindsCorruptionInUnreadData() throws IOException {
-        EngineConfig config = EngineConfig.in(folder);
-        try (TestStore script = TestStore.in(folder)) {
+        EngineConfig config = EngineConfig.in(directory);
+        try (TestStore script = TestStore.in(directory)) {
             for (int i = 0; i < 100; i++) {
                 script.put("key-" + i, "x".repeat(30_000));
             }
@@ -88,9 +88,9 @@ class DamagedStoreTest {
     @Test
     void corruptStateIsNotCopied() throws IOException {
         SimulatedLog log = new SimulatedLog(3);
-        Path copy = Files.createDirectories(folder.resolve("copy"));
+        Path copy = Files.createDirectories(directory.resolve("copy"));
         try (EmbeddedStore store =
-                EmbeddedStore.open(EngineConfig.in(folder.resolve("db")), log, InstantSource.system())) {
+                EmbeddedStore.open(EngineConfig.in(directory.resolve("db")), log, InstantSource.system())) {
             TestStore script = TestStore.of(store);
             script.put("damaged", VALUE);
             script.put("whole", "another");
@@ -104,9 +104,9 @@ class DamagedStoreTest {
 
     /** Flips the text in all pages, used or free. */
     private void flip(String text) throws IOException {
-        try (var files = Files.walk(folder)) {
+        try (var files = Files.walk(directory)) {
             Path file = files.filter(found -> found.endsWith("data.mdb"))
-                    .filter(found -> !found.startsWith(folder.resolve("copy")))
+                    .filter(found -> !found.startsWith(directory.resolve("copy")))
                     .findFirst()
                     .orElseThrow();
             String seen = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);

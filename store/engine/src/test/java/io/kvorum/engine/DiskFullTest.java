@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a child process with its data on a small, privately mounted file system. */
 class DiskFullTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void fullDiskRejectsWritesServesReadsAndRecovers() throws Exception {
@@ -29,7 +29,7 @@ class DiskFullTest {
     }
 
     private String said() throws IOException {
-        return Files.readString(folder.resolve("said"));
+        return Files.readString(directory.resolve("said"));
     }
 
     /** Runs a main class until it exits. It reports a failure by its exit code and a stack trace. */
@@ -46,7 +46,7 @@ class DiskFullTest {
     }
 
     private Path disk() throws IOException {
-        return Files.createDirectories(folder.resolve("disk"));
+        return Files.createDirectories(directory.resolve("disk"));
     }
 
     private int run(String command) throws IOException, InterruptedException {
@@ -57,7 +57,7 @@ class DiskFullTest {
                         "-c",
                         "mount -t tmpfs -o size=160m tmpfs %s && exec %s".formatted(disk(), command))
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("said").toFile())
+                .redirectOutput(directory.resolve("said").toFile())
                 .start();
         try {
             assertThat(child.waitFor(90, TimeUnit.SECONDS)).isTrue();
@@ -71,30 +71,30 @@ class DiskFullTest {
         private Writer() {}
 
         public static void main(String[] arguments) throws IOException {
-            Path folder = Path.of(arguments[0]);
-            Path ballast = folder.resolve("ballast");
+            Path directory = Path.of(arguments[0]);
+            Path ballast = directory.resolve("ballast");
             Files.write(ballast, new byte[144 << 20]);
             int acknowledged;
-            try (TestStore script = TestStore.in(folder.resolve("db"))) {
-                acknowledged = writeUntilRefused(script);
+            try (TestStore script = TestStore.in(directory.resolve("db"))) {
+                acknowledged = writeUntilRejected(script);
                 assertThat(script.keys("k")).hasSizeGreaterThanOrEqualTo(acknowledged);
-                assertThat(refusal(script))
+                assertThat(rejection(script))
                         .isInstanceOf(StoreException.DiskFull.class)
                         .hasMessageContaining("free space");
 
                 Files.delete(ballast);
 
-                CommitTest.await(() -> refusal(script) == null);
+                CommitTest.await(() -> rejection(script) == null);
                 script.put("after", "all");
             }
-            try (TestStore script = TestStore.in(folder.resolve("db"))) {
+            try (TestStore script = TestStore.in(directory.resolve("db"))) {
                 assertThat(script.get("after")).contains("all");
                 assertThat(script.keys("k")).hasSizeGreaterThanOrEqualTo(acknowledged);
             }
             System.exit(0);
         }
 
-        private static int writeUntilRefused(TestStore script) {
+        private static int writeUntilRejected(TestStore script) {
             for (int i = 0; i < 1000; i++) {
                 try {
                     script.put("k" + i, "x".repeat(50_000));
@@ -105,7 +105,7 @@ class DiskFullTest {
             throw new AssertionError("the disk never filled");
         }
 
-        private static @Nullable StoreException refusal(TestStore script) {
+        private static @Nullable StoreException rejection(TestStore script) {
             try {
                 script.put("probe", "x");
                 return null;

@@ -133,7 +133,7 @@ final class DurableLog implements ReplicatedLog {
     @Override
     public void propose(Proposal proposal) {
         if (!waiting.offer(proposal)) {
-            proposal.refused(new Proposal.Refusal.Busy());
+            proposal.rejected(new Proposal.Rejection.Busy());
         }
     }
 

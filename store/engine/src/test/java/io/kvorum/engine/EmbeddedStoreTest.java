@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedStoreTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aWriteOverTheLimitIsTooLarge() {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             assertThatThrownBy(() -> script.put("a", "x".repeat(2_000_000)))
                     .isInstanceOf(StoreException.TooLarge.class);
         }
@@ -29,7 +29,7 @@ class EmbeddedStoreTest {
 
     @Test
     void fullStoreAcceptsOnlyDeletesAndCompactionAndRecovers() {
-        try (TestStore script = TestStore.with(EngineConfig.in(folder).withQuotaBytes(2_000_000))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withQuotaBytes(2_000_000))) {
             int written = fill(script);
 
             for (int i = 0; i < written; i++) {
@@ -57,7 +57,7 @@ class EmbeddedStoreTest {
     }
 
     private static void awaitNotFull(TestStore script) {
-        long deadline = System.nanoTime() + StoreCalls.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + StoreCalls.TIMEOUT.toNanos();
         while (script.store().memberStatus().sizeInUseBytes() > 1_000_000) {
             assertThat(System.nanoTime()).isLessThan(deadline);
             Thread.onSpinWait();
@@ -66,7 +66,7 @@ class EmbeddedStoreTest {
 
     @Test
     void idleWatchReceivesProgress() throws Exception {
-        try (TestStore script = TestStore.in(folder);
+        try (TestStore script = TestStore.in(directory);
                 WatchStream watch = script.watch("a", 0)) {
             assertThat(watch.next(Duration.ofMillis(1))).isEmpty();
             script.put("b", "1");

@@ -29,11 +29,11 @@ class FirstReleaseTest {
     private static final String LARGE = "large".repeat(2000);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     public static void main(String[] arguments) throws IOException {
-        Path folder = Path.of(arguments[0]);
-        try (TestStore script = TestStore.in(folder)) {
+        Path directory = Path.of(arguments[0]);
+        try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             script.put("a", "2");
             script.put("gone", "1");
@@ -63,11 +63,11 @@ class FirstReleaseTest {
     void theStateOfTheFirstReleaseOpensWhole() throws Exception {
         Path stored = Path.of(
                 FirstReleaseTest.class.getResource("first-release/data.mdb").toURI());
-        Path state = Files.createDirectories(folder.resolve("state/1"));
-        Files.writeString(folder.resolve("state/current"), "1\n");
+        Path state = Files.createDirectories(directory.resolve("state/1"));
+        Files.writeString(directory.resolve("state/current"), "1\n");
         Files.copy(stored, state.resolve("data.mdb"));
 
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             assertThat(script.store().status().revision()).isEqualTo(new Revision(7));
             assertThat(script.store().status().compacted()).isEqualTo(new Revision(3));
             assertThat(script.keys("l")).containsExactly("large", "leased");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the time between the response to a write and its flush, which the test triggers. */
 class FlushTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final SimulatedLog log = new SimulatedLog(7);
     private final ByHand flushes = new ByHand();
@@ -87,7 +87,7 @@ class FlushTest {
 
     private TestStore open(String name) {
         return TestStore.of(EmbeddedStore.open(
-                EngineConfig.in(folder.resolve(name)), log, InstantSource.system(), () -> 0L, flushes));
+                EngineConfig.in(directory.resolve(name)), log, InstantSource.system(), () -> 0L, flushes));
     }
 
     @Test
@@ -173,8 +173,8 @@ class FlushTest {
 
     /** Copies the files as a power failure would leave them. */
     private Path copy(String name) throws IOException {
-        Path source = folder.resolve("a");
-        Path target = folder.resolve(name);
+        Path source = directory.resolve("a");
+        Path target = directory.resolve(name);
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.toList()) {
                 Path to = target.resolve(source.relativize(file));
@@ -263,7 +263,7 @@ class FlushTest {
 
     @Test
     void waiterIsNotifiedImmediatelyWhenASnapshotCoversItsEntry() throws Exception {
-        Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
+        Path snapshot = Files.createDirectories(directory.resolve("snapshot"));
         try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             script.put("k", "1");

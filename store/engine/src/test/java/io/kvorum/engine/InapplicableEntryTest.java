@@ -26,11 +26,11 @@ class InapplicableEntryTest {
     private static final Alarm IMPOSSIBLE = new Alarm(0, Alarm.Kind.NONE);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void entryThatNoMemberCanApplyIsRejectedAndTheStoreContinues() {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
                     .isInstanceOf(StoreException.Invalid.class)
@@ -46,7 +46,7 @@ class InapplicableEntryTest {
     @Test
     void whatIsAppliedTogetherWithSuchAnEntryHappensOnce() throws Exception {
         SimulatedLog log = new SimulatedLog(7);
-        try (TestStore script = TestStore.on(EngineConfig.in(folder), log);
+        try (TestStore script = TestStore.on(EngineConfig.in(directory), log);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             log.hold();
             List<Future<?>> calls = new ArrayList<>();
@@ -61,17 +61,17 @@ class InapplicableEntryTest {
             }
             log.release();
 
-            int refused = 0;
+            int rejected = 0;
             for (Future<?> call : calls) {
-                refused += isRefused(call) ? 1 : 0;
+                rejected += isRejected(call) ? 1 : 0;
             }
-            assertThat(refused).isEqualTo(1);
+            assertThat(rejected).isEqualTo(1);
             assertThat(script.store().status().revision()).isEqualTo(new Revision(21));
             assertThat(script.store().memberStatus().appliedIndex()).isEqualTo(21);
         }
     }
 
-    private static boolean isRefused(Future<?> call) throws Exception {
+    private static boolean isRejected(Future<?> call) throws Exception {
         try {
             call.get(10, TimeUnit.SECONDS);
             return false;
@@ -90,7 +90,7 @@ class InapplicableEntryTest {
                     .isInstanceOf(StoreException.Invalid.class);
             reached = script.put("b", "1");
         }
-        Directories.delete(folder.resolve("db"));
+        Directories.delete(directory.resolve("db"));
 
         try (TestStore script = open()) {
             assertThat(script.store().status().revision()).isEqualTo(reached);
@@ -100,6 +100,6 @@ class InapplicableEntryTest {
     }
 
     private TestStore open() {
-        return TestStore.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")));
+        return TestStore.on(EngineConfig.in(directory.resolve("db")), new DurableLog(directory.resolve("log")));
     }
 }

@@ -27,7 +27,7 @@ class KeyScanTest implements StoreCalls {
     private static final int KEYS = 100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Store store;
 
@@ -39,7 +39,7 @@ class KeyScanTest implements StoreCalls {
     @BeforeEach
     void fill() {
         store = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), InstantSource.system());
+                EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), InstantSource.system());
         for (int i = 0; i < KEYS; i++) {
             put("k" + i, "v");
         }

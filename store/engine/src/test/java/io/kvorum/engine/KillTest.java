@@ -8,12 +8,12 @@ import java.nio.file.Path;
 /** Runs the kill tests with a durable log, as in production. */
 class KillTest extends KillConformance {
     @Override
-    protected Store open(Path folder) {
-        return opened(folder);
+    protected Store open(Path directory) {
+        return opened(directory);
     }
 
-    private static Store opened(Path folder) {
-        return TestStore.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")))
+    private static Store opened(Path directory) {
+        return TestStore.on(EngineConfig.in(directory.resolve("db")), new DurableLog(directory.resolve("log")))
                 .store();
     }
 

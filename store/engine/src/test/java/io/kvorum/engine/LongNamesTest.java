@@ -21,7 +21,7 @@ class LongNamesTest {
     private static final String LONGEST = "n".repeat(32_768);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void usersAndRolesWithLongNamesOutliveARestart() {
@@ -51,7 +51,7 @@ class LongNamesTest {
         try (TestStore script = open()) {
             change(script, new AuthChange.AddRole(LONGER));
         }
-        Directories.delete(folder.resolve("db"));
+        Directories.delete(directory.resolve("db"));
 
         try (TestStore script = open()) {
             script.store().upkeep().hashEverything();
@@ -69,7 +69,7 @@ class LongNamesTest {
     }
 
     private TestStore open() {
-        return TestStore.on(EngineConfig.in(folder.resolve("db")), new DurableLog(folder.resolve("log")));
+        return TestStore.on(EngineConfig.in(directory.resolve("db")), new DurableLog(directory.resolve("log")));
     }
 
     private static void change(TestStore script, AuthChange change) {

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MaintenanceTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void defragmentReleasesDiskSpaceAndKeepsConcurrentWrites() throws Exception {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             for (int i = 0; i < 400; i++) {
                 script.put("big", "x".repeat(50_000) + i);
             }
@@ -60,7 +60,7 @@ class MaintenanceTest {
 
     @Test
     void defragmentWaitsForFullStateReadersAndReportsWhy() throws Exception {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             StateSnapshot saving = script.store().freeze();
             assertThatThrownBy(() -> script.store().upkeep().defragment(Duration.ofMillis(50)))
@@ -83,7 +83,7 @@ class MaintenanceTest {
     @Test
     void alarmsOutliveARestartAndHoldWritesBack() {
         Alarm alarm = new Alarm(9, Alarm.Kind.NO_SPACE);
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             script.store().upkeep().raise(alarm);
             script.restart();
@@ -101,7 +101,7 @@ class MaintenanceTest {
 
     @Test
     void memberOverQuotaRaisesTheAlarmForAnyWriteAndAgainAfterEarlyDisarm() {
-        EngineConfig config = EngineConfig.in(folder).withQuotaBytes(2 << 20);
+        EngineConfig config = EngineConfig.in(directory).withQuotaBytes(2 << 20);
         Alarm alarm = new Alarm(new SingleMemberLog().self().value(), Alarm.Kind.NO_SPACE);
         try (TestStore script = TestStore.with(config)) {
             script.put("large", "x".repeat(1_000_000));
@@ -129,7 +129,7 @@ class MaintenanceTest {
 
     @Test
     void autoCompactionKeepsTheConfiguredRevisions() {
-        EngineConfig config = EngineConfig.in(folder).withAutoCompaction(new AutoCompaction.Revisions(3));
+        EngineConfig config = EngineConfig.in(directory).withAutoCompaction(new AutoCompaction.Revisions(3));
         try (TestStore script = TestStore.with(config)) {
             for (int i = 0; i < 10; i++) {
                 script.put("a", "" + i);
@@ -143,7 +143,7 @@ class MaintenanceTest {
 
     @Test
     void theHistoryIsHashedAtTheCompactedRevisionToo() {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             Revision compacted = script.put("a", "2");
             script.put("a", "3");
@@ -159,7 +159,7 @@ class MaintenanceTest {
     void hashExcludesADeletionAtTheCompactionRevision() {
         CRC32C nothing = new CRC32C();
         nothing.update("key".getBytes(StandardCharsets.US_ASCII));
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             script.store().compactPhysically(script.delete("a"));
 
@@ -180,7 +180,7 @@ class MaintenanceTest {
 
     @Test
     void negativeQuotaDisablesTheLimit() {
-        try (TestStore script = TestStore.with(EngineConfig.in(folder).withQuotaBytes(-1))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withQuotaBytes(-1))) {
             script.put("a", "1");
             assertThat(script.get("a")).contains("1");
         }

@@ -28,7 +28,7 @@ public final class SimulatedLog implements ReplicatedLog {
     private long term = 1;
     private boolean hasQuorum = true;
     private boolean isHolding;
-    private Proposal.@Nullable Refusal refusal;
+    private Proposal.@Nullable Rejection rejection;
     private int barriers;
     private long promised;
 
@@ -98,8 +98,8 @@ public final class SimulatedLog implements ReplicatedLog {
         applyInPieces(batch);
     }
 
-    synchronized void refuse(Proposal.@Nullable Refusal with) {
-        refusal = with;
+    synchronized void reject(Proposal.@Nullable Rejection with) {
+        rejection = with;
     }
 
     public synchronized void loseQuorum() {
@@ -122,20 +122,20 @@ public final class SimulatedLog implements ReplicatedLog {
         machine.apply(List.copyOf(entries.subList(entries.size() - count, entries.size())));
     }
 
-    synchronized void loadSnapshot(Path folder) {
-        machine.loadSnapshot(folder);
+    synchronized void loadSnapshot(Path directory) {
+        machine.loadSnapshot(directory);
     }
 
-    synchronized LogPosition saveSnapshot(Path folder) {
-        return machine.saveSnapshot(folder);
+    synchronized LogPosition saveSnapshot(Path directory) {
+        return machine.saveSnapshot(directory);
     }
 
     @Override
     public synchronized void propose(Proposal proposal) {
-        if (refusal != null) {
-            proposal.refused(refusal);
+        if (rejection != null) {
+            proposal.rejected(rejection);
         } else if (!hasQuorum) {
-            proposal.refused(new Proposal.Refusal.NoLeader());
+            proposal.rejected(new Proposal.Rejection.NoLeader());
         } else if (isHolding) {
             held.add(proposal);
         } else {

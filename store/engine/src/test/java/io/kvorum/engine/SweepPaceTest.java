@@ -17,7 +17,7 @@ class SweepPaceTest {
 
     @Test
     void stepsGrowWhileTheyAreShortAndShrinkWhenWritesWouldWaitForThem() {
-        assertThat(recordsBehindSteps(Duration.ofNanos(100_000))).isEqualTo(SweepPace.MOST_RECORDS);
+        assertThat(recordsBehindSteps(Duration.ofNanos(100_000))).isEqualTo(SweepPace.MAX_RECORDS);
         assertThat(recordsBehindSteps(Duration.ofMillis(5))).isEqualTo(SweepPace.FEWEST_RECORDS);
     }
 

@@ -17,8 +17,8 @@ public final class TestStore implements StoreCalls, AutoCloseable {
         this.store = store;
     }
 
-    public static TestStore in(Path folder) {
-        return with(EngineConfig.in(folder));
+    public static TestStore in(Path directory) {
+        return with(EngineConfig.in(directory));
     }
 
     public static TestStore with(EngineConfig config) {

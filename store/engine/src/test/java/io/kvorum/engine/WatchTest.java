@@ -24,11 +24,11 @@ class WatchTest {
     static final long LITTLE = 20_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void watchOfAFutureRevisionReportsNoProgressUntilTheReplicaReachesIt() throws Exception {
-        try (TestStore script = TestStore.in(folder);
+        try (TestStore script = TestStore.in(directory);
                 WatchStream watch = script.watch("k", 4)) {
             watch.requestProgress();
             assertThat(watch.next(Duration.ZERO)).isEmpty();
@@ -41,7 +41,7 @@ class WatchTest {
 
     @Test
     void aWatcherThatFellOutOfMemoryIsFedFromDiskWithoutAGap() throws Exception {
-        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withHistoryBytes(LITTLE));
                 WatchStream watch = script.watch("k", 0)) {
             for (int i = 0; i < 3000; i++) {
                 script.put("k" + i % 10, Integer.toString(i));
@@ -58,7 +58,7 @@ class WatchTest {
 
     @Test
     void watcherIsNotifiedWhenItsRevisionIsCompacted() throws Exception {
-        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withHistoryBytes(LITTLE));
                 WatchStream watch = script.watch("k", 0)) {
             Revision last = Revision.ZERO;
             for (int i = 0; i < 2000; i++) {
@@ -72,7 +72,7 @@ class WatchTest {
 
     @Test
     void previousValuesOfAHugeDeletionFailTheWatchInsteadOfFillingTheHeap() {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             String value = "x".repeat(1 << 20);
             for (int i = 0; i < 49; i++) {
                 script.put("k" + i, value);

@@ -118,7 +118,7 @@ final class ConnectionState {
     }
 
     /** @throws StoreException.Stopped when the store is closed */
-    void refuseIfStopped() {
+    void rejectIfStopped() {
         String reason = stopReason;
         if (reason != null) {
             throw new StoreException.Stopped(reason);

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Sends requests to the first etcd member that responds. A write that may have reached a member is never resent. Thread-safe. */
 final class EtcdClient {
-    private static final Duration PATIENCE_FOR_COMPACTED = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_FOR_COMPACTED = Duration.ofSeconds(5);
     /** Makes a member without a leader fail immediately instead of waiting for one. */
     private static final Metadata HAS_LEADER = new Metadata();
 
@@ -61,16 +61,16 @@ final class EtcdClient {
     }
 
     <Q, A> A ask(Request<Q, A> request) {
-        contact.refuseIfStopped();
+        contact.rejectIfStopped();
         long deadline = System.nanoTime() + request.limit().toNanos();
         EtcdError last = new EtcdError(Status.DEADLINE_EXCEEDED);
         for (int left = members.count(); left > 0; left--) {
             MemberChannels.Member member = members.current();
             Departure departure = new Departure();
-            long patience = (deadline - System.nanoTime()) / (request.isRepeatable() ? left : 1);
+            long timeout = (deadline - System.nanoTime()) / (request.isRepeatable() ? left : 1);
             try {
                 CallOptions options = CallOptions.DEFAULT
-                        .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)
+                        .withDeadlineAfter(timeout, TimeUnit.NANOSECONDS)
                         .withMaxInboundMessageSize((int) ReadBudget.MAX_BYTES)
                         .withStreamTracerFactory(departure);
                 boolean isLocal = request.kind() == Request.Kind.LOCAL_READ;
@@ -92,20 +92,22 @@ final class EtcdClient {
 
     /** Returns the reason to retry on the next member, or throws if a retry would not help. */
     private EtcdError judge(StatusRuntimeException failure, Request<?, ?> request, boolean hasLeft) {
-        contact.refuseIfStopped();
-        EtcdError refusal = new EtcdError(failure.getStatus());
-        refusal.decision(request.about(), contact.newest(), this::findCompacted).ifPresent(decision -> {
-            throw decision;
-        });
+        contact.rejectIfStopped();
+        EtcdError rejection = new EtcdError(failure.getStatus());
+        rejection
+                .decision(request.about(), contact.newest(), this::findCompacted)
+                .ifPresent(decision -> {
+                    throw decision;
+                });
         if (Thread.currentThread().isInterrupted()) {
             throw new StoreException.OutcomeUnknown("interrupted while waiting");
         }
-        if (!request.isRepeatable() && hasLeft && !refusal.isLeaderless()) {
-            throw refusal.isTimeout()
+        if (!request.isRepeatable() && hasLeft && !rejection.isLeaderless()) {
+            throw rejection.isTimeout()
                     ? new StoreException.TimedOut("a write", request.limit())
-                    : new StoreException.OutcomeUnknown(refusal.text());
+                    : new StoreException.OutcomeUnknown(rejection.text());
         }
-        return refusal;
+        return rejection;
     }
 
     /** Sends one idempotent request on a stream and returns the first response. */
@@ -123,9 +125,9 @@ final class EtcdClient {
             }
             throw contact.lost("the stream closed without a response");
         } catch (StatusException e) {
-            EtcdError refusal = judge(e.getStatus().asRuntimeException(), request, true);
+            EtcdError rejection = judge(e.getStatus().asRuntimeException(), request, true);
             members.leave(member);
-            throw contact.lost(refusal.text());
+            throw contact.lost(rejection.text());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException.OutcomeUnknown("interrupted while waiting");
@@ -136,7 +138,7 @@ final class EtcdClient {
 
     /** The compaction revision. etcd reports it only to watches that start before it. */
     private Revision findCompacted() {
-        long deadline = System.nanoTime() + PATIENCE_FOR_COMPACTED.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT_FOR_COMPACTED.toNanos();
         try (WatchCall watch = WatchCall.ofNothing(members.current())) {
             while (System.nanoTime() < deadline) {
                 WatchCall.News news = watch.next(deadline);

@@ -56,8 +56,8 @@ final class EtcdError {
             case NOT_FOUND -> Optional.of(new StoreException.LeaseNotFound());
             case FAILED_PRECONDITION -> Optional.of(unmet());
             case DATA_LOSS -> Optional.of(new StoreException.Corrupt());
-            case PERMISSION_DENIED -> Optional.of(new StoreException.AuthRefused(AuthProblem.PERMISSION_DENIED));
-            case UNAUTHENTICATED -> Optional.of(new StoreException.AuthRefused(AuthProblem.INVALID_TOKEN));
+            case PERMISSION_DENIED -> Optional.of(new StoreException.AuthRejected(AuthProblem.PERMISSION_DENIED));
+            case UNAUTHENTICATED -> Optional.of(new StoreException.AuthRejected(AuthProblem.INVALID_TOKEN));
             case UNIMPLEMENTED ->
                 Optional.of(new StoreException.Stopped("the external datastore is not etcd 3.4 or later: " + text()));
             default -> Optional.empty();
@@ -80,7 +80,7 @@ final class EtcdError {
             return new StoreException.TooLarge("the request is too large for the external etcd");
         }
         if (says("user name is empty") || says("authentication failed")) {
-            return new StoreException.AuthRefused(AuthProblem.AUTH_FAILED);
+            return new StoreException.AuthRejected(AuthProblem.AUTH_FAILED);
         }
         String text = text();
         return new StoreException.Invalid(text.startsWith(PREFIX) ? text.substring(PREFIX.length()) : text);

@@ -58,8 +58,8 @@ final class EtcdWatch implements WatchStream {
     }
 
     @Override
-    public Optional<WatchBatch> next(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public Optional<WatchBatch> next(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             WatchCall open = open();
             Optional<WatchBatch> progress = progress();
@@ -76,7 +76,7 @@ final class EtcdWatch implements WatchStream {
                 case WatchCall.News.Ended(var ignored) -> leave(open, deadline);
                 case WatchCall.News.Nothing() -> {
                     if (deadline - System.nanoTime() <= 0) {
-                        refuseIfOver();
+                        rejectIfOver();
                         return Optional.empty();
                     }
                 }
@@ -87,7 +87,7 @@ final class EtcdWatch implements WatchStream {
     private WatchCall open() {
         lock.lock();
         try {
-            refuseIfOver();
+            rejectIfOver();
             WatchCall present = call;
             if (present == null) {
                 present = WatchCall.ofEverything(members.current(), upTo.value() + 1, request.wantsPrevious());
@@ -99,8 +99,8 @@ final class EtcdWatch implements WatchStream {
         }
     }
 
-    private void refuseIfOver() {
-        contact.refuseIfStopped();
+    private void rejectIfOver() {
+        contact.rejectIfStopped();
         if (isClosed) {
             throw new StoreException.Stopped("the watch is closed");
         }
@@ -132,7 +132,7 @@ final class EtcdWatch implements WatchStream {
         }
         if (said.getCanceled()) {
             if (said.getCancelReason().contains("permission denied")) {
-                throw new StoreException.AuthRefused(AuthProblem.PERMISSION_DENIED);
+                throw new StoreException.AuthRejected(AuthProblem.PERMISSION_DENIED);
             }
             leave(from, System.nanoTime() + PAUSE.toNanos());
             return Optional.empty();

@@ -163,11 +163,11 @@ public final class ExternalEtcd implements Store {
     }
 
     @Override
-    public Revision readBarrier(Duration patience) {
+    public Revision readBarrier(Duration timeout) {
         long deadline = System.nanoTime() + calls.limit().toNanos();
         while (true) {
             try {
-                return barrier(patience);
+                return barrier(timeout);
             } catch (StoreException.TimedOut e) {
                 // The cluster is reachable, or this would be another exception.
                 if (System.nanoTime() > deadline) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * #MOST_WAITING} responses are buffered here, and etcd holds back the rest.
  */
 final class WatchCall extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
-    private static final int MOST_WAITING = 4;
+    private static final int MAX_WAITING = 4;
     /** The smallest possible key. As a range end, it means no upper bound. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
@@ -37,7 +37,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
         this.call = EtcdClient.led(member.channel()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         call.start(this, new Metadata());
         call.sendMessage(WatchRequest.newBuilder().setCreateRequest(what).build());
-        call.request(MOST_WAITING);
+        call.request(MAX_WAITING);
     }
 
     /**

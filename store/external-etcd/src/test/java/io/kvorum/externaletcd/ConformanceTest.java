@@ -29,14 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the {@link Store} conformance suite on Debian's etcd. */
 class ConformanceTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private @Nullable DebianEtcd etcd;
 
     @BeforeEach
     void start() {
         assumeTrue(Files.isExecutable(DebianEtcd.PROGRAM), DebianEtcd.MISSING);
-        etcd = DebianEtcd.alone(folder).start();
+        etcd = DebianEtcd.alone(directory).start();
     }
 
     @AfterEach

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class DebianEtcd implements AutoCloseable {
     static final Path PROGRAM = Path.of("/usr/bin/etcd");
     static final String MISSING = "no etcd on this machine: apt-get install etcd-server";
-    private static final long START_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Path folder;
+    private final Path directory;
     private final String name;
     private final List<String> command;
     private final int port;
     private final String scheme;
     private @Nullable Process process;
 
-    private DebianEtcd(Path folder, String name, int port, String scheme, List<String> command) {
-        this.folder = folder;
+    private DebianEtcd(Path directory, String name, int port, String scheme, List<String> command) {
+        this.directory = directory;
         this.name = name;
         this.port = port;
         this.scheme = scheme;
@@ -38,11 +38,11 @@ final class DebianEtcd implements AutoCloseable {
     }
 
     /** A cluster of one. */
-    static DebianEtcd alone(Path folder, String... more) {
-        return oneOf(folder, "one", freePort(), freePort(), List.of(more));
+    static DebianEtcd alone(Path directory, String... more) {
+        return oneOf(directory, "one", freePort(), freePort(), List.of(more));
     }
 
-    private static DebianEtcd oneOf(Path folder, String name, int port, int peerPort, List<String> more) {
+    private static DebianEtcd oneOf(Path directory, String name, int port, int peerPort, List<String> more) {
         boolean isEncrypted = more.stream().anyMatch(argument -> argument.startsWith("--cert-file"));
         String scheme = isEncrypted ? "https" : "http";
         String client = scheme + "://127.0.0.1:" + port;
@@ -50,7 +50,7 @@ final class DebianEtcd implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 PROGRAM.toString(),
                 "--name=" + name,
-                "--data-dir=" + folder.resolve(name),
+                "--data-dir=" + directory.resolve(name),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
@@ -61,11 +61,11 @@ final class DebianEtcd implements AutoCloseable {
             command.add("--initial-cluster=" + name + "=" + peer);
         }
         command.addAll(more);
-        return new DebianEtcd(folder, name, port, scheme, command);
+        return new DebianEtcd(directory, name, port, scheme, command);
     }
 
     /** Several members, not yet started. */
-    static List<DebianEtcd> cluster(Path folder, int count) {
+    static List<DebianEtcd> cluster(Path directory, int count) {
         List<Integer> peers = new ArrayList<>();
         List<String> names = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -75,7 +75,7 @@ final class DebianEtcd implements AutoCloseable {
         List<DebianEtcd> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             members.add(oneOf(
-                    folder,
+                    directory,
                     "m" + i,
                     freePort(),
                     peers.get(i),
@@ -99,17 +99,18 @@ final class DebianEtcd implements AutoCloseable {
     /** Returns when it listens. */
     DebianEtcd start() {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Process started = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                            folder.resolve("log-" + port).toFile()))
+                            directory.resolve("log-" + port).toFile()))
                     .start();
             process = started;
-            long deadline = System.nanoTime() + START_PATIENCE_NANOS;
+            long deadline = System.nanoTime() + START_TIMEOUT_NANOS;
             while (!listens()) {
                 if (!started.isAlive() || System.nanoTime() > deadline) {
-                    throw new AssertionError("etcd does not start: " + Files.readString(folder.resolve("log-" + port)));
+                    throw new AssertionError(
+                            "etcd does not start: " + Files.readString(directory.resolve("log-" + port)));
                 }
                 LockSupport.parkNanos(20_000_000);
             }
@@ -130,7 +131,7 @@ final class DebianEtcd implements AutoCloseable {
 
     /** Deletes all its data, like a restore to an older state. */
     void forget() {
-        try (Stream<Path> files = Files.walk(folder.resolve(name))) {
+        try (Stream<Path> files = Files.walk(directory.resolve(name))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -33,7 +33,7 @@ class OutageTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -50,7 +50,7 @@ class OutageTest {
     }
 
     private DebianEtcd alone() {
-        DebianEtcd etcd = DebianEtcd.alone(folder).start();
+        DebianEtcd etcd = DebianEtcd.alone(directory).start();
         opened.add(etcd);
         return etcd;
     }
@@ -144,7 +144,7 @@ class OutageTest {
 
     @Test
     void aMemberMayGoAndWithoutAMajorityWhatIsLeftIsStillRead() {
-        List<DebianEtcd> members = DebianEtcd.cluster(folder, 3);
+        List<DebianEtcd> members = DebianEtcd.cluster(directory, 3);
         opened.addAll(members);
         members.forEach(DebianEtcd::start);
         Store store = open(members.stream().map(DebianEtcd::endpoint).collect(Collectors.joining(",")), "one");

@@ -25,20 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests mutual TLS authentication with the etcd cluster. */
 class TlsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void tlsClusterAcceptsOnlyServersWithAClientCertificate() throws IOException {
         assumeTrue(Files.isExecutable(DebianEtcd.PROGRAM), DebianEtcd.MISSING);
         CertificateAuthority authority =
-                CertificateAuthority.openOrCreate(folder, "ca", "etcd-test", InstantSource.system());
-        Path ca = Files.writeString(folder.resolve("authority.pem"), Pem.encode(authority.chain()));
-        LeafFiles server = new LeafFiles(folder, "server");
+                CertificateAuthority.openOrCreate(directory, "ca", "etcd-test", InstantSource.system());
+        Path ca = Files.writeString(directory.resolve("authority.pem"), Pem.encode(authority.chain()));
+        LeafFiles server = new LeafFiles(directory, "server");
         Identity ignored = server.ensure(authority, LeafProfile.peer("server", List.of("127.0.0.1")), Instant.now());
-        LeafFiles client = new LeafFiles(folder, "client");
+        LeafFiles client = new LeafFiles(directory, "client");
         ignored = client.ensure(authority, LeafProfile.client("client"), Instant.now());
         try (DebianEtcd etcd = DebianEtcd.alone(
-                        folder.resolve("data"),
+                        directory.resolve("data"),
                         "--cert-file=" + server.certificateFile(),
                         "--key-file=" + server.keyFile(),
                         "--trusted-ca-file=" + ca,
@@ -61,7 +61,7 @@ class TlsTest {
 
     @Test
     void aFileThatIsMissingIsNamed() {
-        Path missing = folder.resolve("none.pem");
+        Path missing = directory.resolve("none.pem");
         ExternalEtcdConfig config = ExternalEtcdConfig.of(
                 "https://127.0.0.1:2379", new ExternalEtcdConfig.TlsFiles(missing, null, null), "one");
 

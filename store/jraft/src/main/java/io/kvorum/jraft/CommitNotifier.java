@@ -141,8 +141,8 @@ final class CommitNotifier {
     }
 
     private boolean isBehind(PeerId peer) {
-        Long refused = behind.get(peer);
-        return refused != null && System.nanoTime() - refused < LATELY.toNanos();
+        Long rejected = behind.get(peer);
+        return rejected != null && System.nanoTime() - rejected < LATELY.toNanos();
     }
 
     /** Returns 0, which has no term, once the log has stopped. */

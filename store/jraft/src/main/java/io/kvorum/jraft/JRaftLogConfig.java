@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * The configuration of a member's Raft log.
  *
- * @param folder the log's directory; created if missing
+ * @param directory the log's directory; created if missing
  * @param bind the address of the peer listener; never a wildcard
  * @param advertised the address that other members connect to
  * @param initialMembers the members of a new cluster; empty for a member that joins a running one, which never elects
@@ -21,7 +21,7 @@ import java.util.List;
  * @param snapshotEntries the number of entries between snapshots; each snapshot truncates the log up to the previous one
  */
 public record JRaftLogConfig(
-        Path folder,
+        Path directory,
         MemberId self,
         InetSocketAddress bind,
         InetSocketAddress advertised,
@@ -35,7 +35,7 @@ public record JRaftLogConfig(
     public static final int SNAPSHOT_ENTRIES = 10_000;
 
     public JRaftLogConfig(
-            Path folder,
+            Path directory,
             MemberId self,
             InetSocketAddress bind,
             InetSocketAddress advertised,
@@ -44,7 +44,7 @@ public record JRaftLogConfig(
             int snapshotEntries,
             PeerSecurity security,
             Limits limits) {
-        this(folder, self, bind, advertised, initialMembers, timings, snapshotEntries, security, limits, 0);
+        this(directory, self, bind, advertised, initialMembers, timings, snapshotEntries, security, limits, 0);
     }
 
     public JRaftLogConfig {

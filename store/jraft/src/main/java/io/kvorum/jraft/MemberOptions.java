@@ -24,10 +24,10 @@ final class MemberOptions extends NodeOptions {
 
     MemberOptions(JRaftLogConfig config, PeerNetwork network) {
         this.network = network;
-        Path folder = config.folder();
-        setLogUri(folder.resolve("log").toString());
-        setRaftMetaUri(folder.resolve("meta").toString());
-        setSnapshotUri(folder.resolve("snapshot").toString());
+        Path directory = config.directory();
+        setLogUri(directory.resolve("log").toString());
+        setRaftMetaUri(directory.resolve("meta").toString());
+        setSnapshotUri(directory.resolve("snapshot").toString());
         setInitialConf(configuration(config.initialMembers()));
         long election = config.timings().election().toMillis();
         setElectionTimeoutMs((int) election);

@@ -16,7 +16,7 @@ import io.kvorum.jraft.wire.RequestFailed;
 import io.kvorum.jraft.wire.proto.ForwardRequest;
 import io.kvorum.jraft.wire.proto.ForwardResponse;
 import io.kvorum.raft.Proposal;
-import io.kvorum.raft.Proposal.Refusal;
+import io.kvorum.raft.Proposal.Rejection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,7 +57,7 @@ final class Proposals {
     private final String selfName;
     private final PeerClient client;
     private final Supplier<@Nullable PeerId> leader;
-    private final Executor refusals;
+    private final Executor rejections;
     private final ScheduledExecutorService timers;
     private final DiskSpaceGuard room;
     private final UndecidedEntries undecided;
@@ -72,7 +72,7 @@ final class Proposals {
             String selfName,
             PeerClient client,
             Supplier<@Nullable PeerId> leader,
-            Executor refusals,
+            Executor rejections,
             ScheduledExecutorService timers,
             DiskSpaceGuard room,
             UndecidedEntries undecided) {
@@ -83,7 +83,7 @@ final class Proposals {
         this.selfName = selfName;
         this.client = client;
         this.leader = leader;
-        this.refusals = refusals;
+        this.rejections = rejections;
         this.timers = timers;
     }
 
@@ -95,18 +95,18 @@ final class Proposals {
         }
         String why = stopped;
         if (why != null) {
-            refuse(proposal, new Refusal.Stopped(why));
+            reject(proposal, new Rejection.Stopped(why));
             return;
         }
         Optional<String> shortage = room.shortage();
         if (shortage.isPresent()) {
-            refuse(proposal, new Refusal.DiskFull(shortage.get()));
+            reject(proposal, new Rejection.DiskFull(shortage.get()));
             return;
         }
         if (enter(size, ALL)) {
             hand(new Ticket(proposal));
         } else {
-            refuse(proposal, new Refusal.Busy());
+            reject(proposal, new Rejection.Busy());
         }
     }
 
@@ -133,7 +133,7 @@ final class Proposals {
         }
         PeerId peer = leader.get();
         if (peer == null) {
-            ticket.ended(Optional.of(new Refusal.NoLeader()));
+            ticket.ended(Optional.of(new Rejection.NoLeader()));
         } else {
             forward(ticket, peer);
         }
@@ -141,33 +141,34 @@ final class Proposals {
 
     private interface End {
         /** Empty when the entry was committed. */
-        void ended(Optional<Refusal> refusal);
+        void ended(Optional<Rejection> rejection);
     }
 
     private void offer(ByteBuffer entry, End end) {
         // JRaft needs an array-backed buffer.
         ByteBuffer copy = ByteBuffer.allocate(entry.remaining()).put(entry).flip();
-        Closure done = status -> end.ended(refusal(status));
+        Closure done = status -> end.ended(rejection(status));
         try {
             node.apply(new Task(copy, done));
         } catch (IllegalStateException _) {
-            end.ended(Optional.of(new Refusal.Stopped("this member is stopping")));
+            end.ended(Optional.of(new Rejection.Stopped("this member is stopping")));
         }
     }
 
-    private static Optional<Refusal> refusal(Status status) {
+    private static Optional<Rejection> rejection(Status status) {
         if (status.isOk()) {
             return Optional.empty();
         }
         String text = String.valueOf(status.getErrorMsg());
         return Optional.of(
                 switch (status.getRaftError()) {
-                    case EBUSY -> new Refusal.Busy();
-                    case ENODESHUTDOWN -> new Refusal.Stopped(text);
+                    case EBUSY -> new Rejection.Busy();
+                    case ENODESHUTDOWN -> new Rejection.Stopped(text);
                     // The same code also fails entries that are in the log when leadership is lost. Those may still be
                     // committed.
-                    case EPERM -> text.startsWith("Is not leader") ? new Refusal.NoLeader() : new Refusal.Unknown(text);
-                    default -> new Refusal.Unknown(text);
+                    case EPERM ->
+                        text.startsWith("Is not leader") ? new Rejection.NoLeader() : new Rejection.Unknown(text);
+                    default -> new Rejection.Unknown(text);
                 });
     }
 
@@ -180,68 +181,68 @@ final class Proposals {
                 .build();
         var _ = client.ask(peer, request, FORWARD_TIMEOUT)
                 .whenComplete((answer, failure) ->
-                        handed(ticket, failure == null ? refusal(answer) : Optional.of(refusal(failure))));
+                        handed(ticket, failure == null ? rejection(answer) : Optional.of(rejection(failure))));
     }
 
     /**
      * Retries briefly if the leader did not accept the entry: it was unreachable, no longer the leader, transferring leadership or busy.
      * Waits for an entry that the next leader may have.
      */
-    private void handed(Ticket ticket, Optional<Refusal> refusal) {
-        Duration patience = refusal.map(Proposals::patience).orElse(Duration.ZERO);
-        if (stopped == null && System.nanoTime() - ticket.begunNanos < patience.toNanos()) {
+    private void handed(Ticket ticket, Optional<Rejection> rejection) {
+        Duration timeout = rejection.map(Proposals::timeout).orElse(Duration.ZERO);
+        if (stopped == null && System.nanoTime() - ticket.begunNanos < timeout.toNanos()) {
             timers.schedule(() -> hand(ticket), AGAIN_AFTER_MILLIS, TimeUnit.MILLISECONDS);
-        } else if (stopped == null && refusal.orElse(null) instanceof Refusal.Unknown) {
-            undecided.add(() -> ticket.ended(refusal));
+        } else if (stopped == null && rejection.orElse(null) instanceof Rejection.Unknown) {
+            undecided.add(() -> ticket.ended(rejection));
         } else {
-            ticket.ended(refusal);
+            ticket.ended(rejection);
         }
     }
 
-    private static Duration patience(Refusal refusal) {
-        return switch (refusal) {
-            case Refusal.NoLeader _ -> AWAIT_LEADER;
-            case Refusal.Busy _ -> AWAIT_ROOM;
-            case Refusal.Unknown _, Refusal.DiskFull _, Refusal.Stopped _ -> Duration.ZERO;
+    private static Duration timeout(Rejection rejection) {
+        return switch (rejection) {
+            case Rejection.NoLeader _ -> AWAIT_LEADER;
+            case Rejection.Busy _ -> AWAIT_ROOM;
+            case Rejection.Unknown _, Rejection.DiskFull _, Rejection.Stopped _ -> Duration.ZERO;
         };
     }
 
-    private static Optional<Refusal> refusal(Message answer) {
+    private static Optional<Rejection> rejection(Message answer) {
         return switch (answer) {
             case ForwardResponse forwarded ->
                 switch (forwarded.getOutcome()) {
                     case COMMITTED -> Optional.empty();
-                    case NO_LEADER -> Optional.of(new Refusal.NoLeader());
-                    case BUSY -> Optional.of(new Refusal.Busy());
-                    case STOPPED -> Optional.of(new Refusal.NoLeader());
-                    case UNKNOWN, UNRECOGNIZED -> Optional.of(new Refusal.Unknown(forwarded.getReason()));
+                    case NO_LEADER -> Optional.of(new Rejection.NoLeader());
+                    case BUSY -> Optional.of(new Rejection.Busy());
+                    case STOPPED -> Optional.of(new Rejection.NoLeader());
+                    case UNKNOWN, UNRECOGNIZED -> Optional.of(new Rejection.Unknown(forwarded.getReason()));
                 };
             case RpcRequests.ErrorResponse error ->
                 Optional.of(
                         error.getErrorCode() == RaftError.EBUSY.getNumber()
-                                ? new Refusal.Busy()
-                                : new Refusal.Unknown(error.getErrorMsg()));
-            default -> Optional.of(new Refusal.Unknown("unexpected response from the leader: " + answer.getClass()));
+                                ? new Rejection.Busy()
+                                : new Rejection.Unknown(error.getErrorMsg()));
+            default -> Optional.of(new Rejection.Unknown("unexpected response from the leader: " + answer.getClass()));
         };
     }
 
-    private static Refusal refusal(Throwable failure) {
+    private static Rejection rejection(Throwable failure) {
         Throwable wrapped = failure instanceof CompletionException ? failure.getCause() : null;
         Throwable cause = wrapped == null ? failure : wrapped;
         return cause instanceof RequestFailed failed && failed.reach() == RequestFailed.Reach.NOT_SENT
-                ? new Refusal.NoLeader()
-                : new Refusal.Unknown("the entry was forwarded to the leader, then: " + cause.getMessage());
+                ? new Rejection.NoLeader()
+                : new Rejection.Unknown("the entry was forwarded to the leader, then: " + cause.getMessage());
     }
 
     /** Handles an entry that another member forwarded to this leader. */
     void takeForwarded(ForwardRequest request, Consumer<ForwardResponse> reply) {
         if (!node.isLeader(false) || room.shortage().isPresent()) {
-            reply.accept(response(Optional.of(new Refusal.NoLeader())));
+            reply.accept(response(Optional.of(new Rejection.NoLeader())));
             return;
         }
         int size = request.getEntry().size();
         if (!enter(size, HALF)) {
-            reply.accept(response(Optional.of(new Refusal.Busy())));
+            reply.accept(response(Optional.of(new Rejection.Busy())));
             return;
         }
         AtomicBoolean ended = new AtomicBoolean();
@@ -253,25 +254,25 @@ final class Proposals {
         });
     }
 
-    private static ForwardResponse response(Optional<Refusal> refusal) {
+    private static ForwardResponse response(Optional<Rejection> rejection) {
         var response = ForwardResponse.newBuilder();
-        if (refusal.isEmpty()) {
+        if (rejection.isEmpty()) {
             return response.setOutcome(ForwardResponse.Outcome.COMMITTED).build();
         }
-        return switch (refusal.get()) {
-            case Refusal.NoLeader _ ->
+        return switch (rejection.get()) {
+            case Rejection.NoLeader _ ->
                 response.setOutcome(ForwardResponse.Outcome.NO_LEADER).build();
-            case Refusal.Busy _ ->
+            case Rejection.Busy _ ->
                 response.setOutcome(ForwardResponse.Outcome.BUSY).build();
-            case Refusal.Unknown(String reason) ->
+            case Rejection.Unknown(String reason) ->
                 response.setOutcome(ForwardResponse.Outcome.UNKNOWN)
                         .setReason(reason)
                         .build();
-            case Refusal.DiskFull(String reason) ->
+            case Rejection.DiskFull(String reason) ->
                 response.setOutcome(ForwardResponse.Outcome.STOPPED)
                         .setReason(reason)
                         .build();
-            case Refusal.Stopped(String reason) ->
+            case Rejection.Stopped(String reason) ->
                 response.setOutcome(ForwardResponse.Outcome.STOPPED)
                         .setReason(reason)
                         .build();
@@ -286,14 +287,14 @@ final class Proposals {
     /** Fails the remaining proposals. Called when they can no longer complete. */
     void abandon() {
         open.forEach(
-                ticket -> ticket.ended(Optional.of(new Refusal.Unknown("this member stopped during the request"))));
+                ticket -> ticket.ended(Optional.of(new Rejection.Unknown("this member stopped during the request"))));
     }
 
-    private void refuse(Proposal proposal, Refusal refusal) {
+    private void reject(Proposal proposal, Rejection rejection) {
         try {
-            refusals.execute(() -> proposal.refused(refusal));
+            rejections.execute(() -> proposal.rejected(rejection));
         } catch (RejectedExecutionException _) {
-            proposal.refused(refusal);
+            proposal.rejected(rejection);
         }
     }
 
@@ -306,11 +307,11 @@ final class Proposals {
             this.proposal = proposal;
         }
 
-        void ended(Optional<Refusal> refusal) {
+        void ended(Optional<Rejection> rejection) {
             if (ended.compareAndSet(false, true)) {
                 open.remove(this);
                 leave(proposal.entry().length());
-                refusal.ifPresent(r -> refuse(proposal, r));
+                rejection.ifPresent(r -> reject(proposal, r));
             }
         }
     }

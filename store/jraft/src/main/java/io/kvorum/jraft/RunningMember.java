@@ -112,23 +112,23 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.questions = new StateMachineQueries(answering);
         this.timers = ((TwoThreadTimers) JRaftUtils.raftTimerFactory()).threads();
         this.applier = new StateMachineDriver(config.self(), machine, config.limits(), memberships, this);
-        Files.createDirectories(config.folder());
-        this.room = new DiskSpaceGuard(config.folder(), this::noRoom, timers);
+        Files.createDirectories(config.directory());
+        this.room = new DiskSpaceGuard(config.directory(), this::noRoom, timers);
         room.keepReserve();
         this.retention = new LogRetention(config.snapshotEntries(), this::followers, room::usable);
         this.files = new LogFiles(
-                config.folder().resolve("log"), memberships, this::membersSeen, this::failed, room, timers);
+                config.directory().resolve("log"), memberships, this::membersSeen, this::failed, room, timers);
         files.open();
-        this.addresses = new AddressBook(config.folder().resolve("addresses"), config.self(), config.advertised());
+        this.addresses = new AddressBook(config.directory().resolve("addresses"), config.self(), config.advertised());
         this.cluster =
-                new StoredClusterId(config.folder().resolve("cluster"), config.clusterId(), config.initialMembers());
+                new StoredClusterId(config.directory().resolve("cluster"), config.clusterId(), config.initialMembers());
         this.network = new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster);
         this.server = new PeerServer(network);
         this.name = ownName();
         this.transfers = new SnapshotDirectory.Transfers(
                 name.getEndpoint(),
-                new OutgoingState(config.folder().resolve("outgoing"), machine, timers),
-                new IncomingState(config.folder().resolve("incoming"), room::awaitRoomForState, timers));
+                new OutgoingState(config.directory().resolve("outgoing"), machine, timers),
+                new IncomingState(config.directory().resolve("incoming"), room::awaitRoomForState, timers));
         this.node = new MemberNode(PeerRpcFactory.GROUP, name);
         this.peerDiscovery = new PeerDiscovery(
                 node,
@@ -146,7 +146,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     static RunningMember start(JRaftLogConfig config, StateMachine machine, UnaryOperator<Bytes> answering) {
-        if (Files.exists(config.folder().resolve(REMOVED))) {
+        if (Files.exists(config.directory().resolve(REMOVED))) {
             throw new MemberRemoved(config.self());
         }
         try {
@@ -155,7 +155,7 @@ final class RunningMember implements StateMachineDriver.Listener {
             return member;
         } catch (IOException e) {
             throw new LogUnusable(
-                    "could not open the Raft log in %s: %s".formatted(config.folder(), e.getMessage()), e);
+                    "could not open the Raft log in %s: %s".formatted(config.directory(), e.getMessage()), e);
         }
     }
 
@@ -165,7 +165,8 @@ final class RunningMember implements StateMachineDriver.Listener {
      */
     private PeerId ownName() throws IOException {
         var options = new com.alipay.sofa.jraft.option.RaftOptions();
-        SnapshotDirectory.newest(config.folder().resolve("snapshot"), options).ifPresent(this::noteMembers);
+        SnapshotDirectory.newest(config.directory().resolve("snapshot"), options)
+                .ifPresent(this::noteMembers);
         PeerId advertised = PeerName.of(config.self(), config.advertised());
         for (Member member : newestMembers()) {
             PeerId known = PeerName.of(member);
@@ -224,7 +225,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         Thread.ofPlatform().daemon().name("peer-listen").start(listening);
         try {
             if (!node.init(options)) {
-                throw new LogUnusable("could not start the Raft log in %s: %s".formatted(config.folder(), whyNot()));
+                throw new LogUnusable("could not start the Raft log in %s: %s".formatted(config.directory(), whyNot()));
             }
             options.allowFor(GcPauses.ofThisProcess());
             PeerClient started = node.client();
@@ -389,7 +390,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         }
         var reason = new MemberRemoved(config.self());
         try {
-            Files.writeString(config.folder().resolve(REMOVED), "this member was removed from its cluster\n");
+            Files.writeString(config.directory().resolve(REMOVED), "this member was removed from its cluster\n");
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to record that this member was removed");
         }

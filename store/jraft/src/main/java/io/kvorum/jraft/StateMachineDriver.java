@@ -238,15 +238,15 @@ final class StateMachineDriver extends StateMachineAdapter {
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         SnapshotMeta meta = reader.load();
-        Path folder = Path.of(reader.getPath());
+        Path directory = Path.of(reader.getPath());
         calls.lock();
         try {
             if (applied.index() < meta.getLastIncludedIndex()) {
-                load(folder, meta);
+                load(directory, meta);
             }
             noteMembers(meta);
         } catch (IOException | RuntimeException e) {
-            fail("could not load the snapshot in " + folder, e);
+            fail("could not load the snapshot in " + directory, e);
             return false;
         } finally {
             calls.unlock();
@@ -256,18 +256,18 @@ final class StateMachineDriver extends StateMachineAdapter {
         return true;
     }
 
-    private void load(Path folder, SnapshotMeta meta) throws IOException {
-        if (!StateFiles.hasState(folder)) {
+    private void load(Path directory, SnapshotMeta meta) throws IOException {
+        if (!StateFiles.hasState(directory)) {
             throw new LogUnusable(
                     ("the Raft log starts after entry %d, but the state machine has only applied entry %d: its data "
                                     + "was lost or replaced by an older copy. Remove this member from the cluster and rejoin it with "
                                     + "an empty data directory, or restore a snapshot.")
                             .formatted(meta.getLastIncludedIndex(), applied.index()));
         }
-        LogPosition position = StateFiles.position(folder);
-        machine.loadSnapshot(StateFiles.state(folder));
+        LogPosition position = StateFiles.position(directory);
+        machine.loadSnapshot(StateFiles.state(directory));
         applied = position;
-        Directories.delete(StateFiles.state(folder));
+        Directories.delete(StateFiles.state(directory));
         LOG.atInfo().addKeyValue("position", position).log("loaded a snapshot from another member");
     }
 

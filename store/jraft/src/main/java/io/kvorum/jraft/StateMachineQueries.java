@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 final class StateMachineQueries {
     private static final Logger LOG = LoggerFactory.getLogger(StateMachineQueries.class);
     /** The limit on concurrent queries. Further ones are not served, and the sender retries. */
-    private static final int MOST_AT_ONCE = 8;
+    private static final int MAX_AT_ONCE = 8;
 
     private final UnaryOperator<Bytes> answering;
-    private final Semaphore free = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore free = new Semaphore(MAX_AT_ONCE);
 
     StateMachineQueries(UnaryOperator<Bytes> answering) {
         this.answering = answering;

@@ -14,10 +14,10 @@ import java.util.function.Consumer;
  */
 final class UndecidedEntries {
     /** Several election timeouts: the longest that a caller waits if no new leader is elected. */
-    static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Consumer<Deadline> barrier;
-    private final List<Runnable> refusals = new ArrayList<>();
+    private final List<Runnable> rejections = new ArrayList<>();
     private boolean isWaiting;
 
     /** @param barrier returns when this member has applied everything that the leader has committed, or throws LogUnavailable */
@@ -26,8 +26,8 @@ final class UndecidedEntries {
     }
 
     /** Runs the rejection once the entry's outcome is known, or after the timeout. */
-    synchronized void add(Runnable refusal) {
-        refusals.add(refusal);
+    synchronized void add(Runnable rejection) {
+        rejections.add(rejection);
         if (!isWaiting) {
             isWaiting = true;
             Thread.ofVirtual().name("undecided-entries").start(this::waitForAll);
@@ -37,7 +37,7 @@ final class UndecidedEntries {
     private void waitForAll() {
         for (List<Runnable> some = next(); !some.isEmpty(); some = next()) {
             try {
-                barrier.accept(Deadline.in(PATIENCE));
+                barrier.accept(Deadline.in(TIMEOUT));
             } catch (LogUnavailable _) {
                 // there is no leader, or this member is stopping: the outcome stays unknown
             }
@@ -46,8 +46,8 @@ final class UndecidedEntries {
     }
 
     private synchronized List<Runnable> next() {
-        List<Runnable> some = List.copyOf(refusals);
-        refusals.clear();
+        List<Runnable> some = List.copyOf(rejections);
+        rejections.clear();
         isWaiting = !some.isEmpty();
         return some;
     }

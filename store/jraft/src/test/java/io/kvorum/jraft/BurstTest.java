@@ -5,6 +5,7 @@ import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.Proposal;
+import io.kvorum.raft.Proposal.Rejection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,20 +16,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member whose thread pools are saturated. */
 class BurstTest {
-    private static final int MOST_BYTES = 1000;
+    private static final int MAX_BYTES = 1000;
     private static final int MORE_THAN_THERE_ARE_THREADS = 64;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final CountDownLatch burst = new CountDownLatch(1);
 
     private JRaftLogConfig config() {
         Member self = TestMember.voter(1);
         JRaftLogConfig usual = TestMember.snapshotEvery(
-                5, TestMember.config(folder, self, List.of(self), new PeerSecurity.PlainOnLoopback()));
+                5, TestMember.config(directory, self, List.of(self), new PeerSecurity.PlainOnLoopback()));
         return new JRaftLogConfig(
-                usual.folder(),
+                usual.directory(),
                 usual.self(),
                 usual.bind(),
                 usual.advertised(),
@@ -36,19 +37,19 @@ class BurstTest {
                 usual.timings(),
                 usual.snapshotEntries(),
                 usual.security(),
-                new Limits(100, MOST_BYTES, 10 * MOST_BYTES, 100, 1 << 20));
+                new Limits(100, MAX_BYTES, 10 * MAX_BYTES, 100, 1 << 20));
     }
 
     /** A proposal that exceeds the in-flight limit, so it is rejected on one of the member's threads. */
-    private record TooMuch(Runnable whenRefused) implements Proposal {
+    private record TooMuch(Runnable whenRejected) implements Proposal {
         @Override
         public Bytes entry() {
-            return Bytes.utf8("x".repeat(2 * MOST_BYTES));
+            return Bytes.utf8("x".repeat(2 * MAX_BYTES));
         }
 
         @Override
-        public void refused(Refusal refusal) {
-            whenRefused.run();
+        public void rejected(Rejection rejection) {
+            whenRejected.run();
         }
     }
 
@@ -87,7 +88,7 @@ class BurstTest {
             for (int i = 0; i < 10; i++) {
                 member.write("after-" + i);
             }
-            Path snapshots = folder.resolve("raft/snapshot");
+            Path snapshots = directory.resolve("raft/snapshot");
             Eventually.until("a snapshot", () -> {
                 String[] taken = snapshots.toFile().list();
                 return Files.exists(snapshots) && taken != null && taken.length > 0;

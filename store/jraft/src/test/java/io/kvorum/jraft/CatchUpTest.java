@@ -25,7 +25,7 @@ class CatchUpTest {
     private static final String LARGE = "x".repeat(60_000);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<AutoCloseable> started = new ArrayList<>();
 
@@ -38,7 +38,7 @@ class CatchUpTest {
 
     private TestMember start(Member self, InetSocketAddress bind, List<Member> initial, int snapshotEntries) {
         var member = TestMember.start(new JRaftLogConfig(
-                folder.resolve(self.id().toString()).resolve("raft"),
+                directory.resolve(self.id().toString()).resolve("raft"),
                 self.id(),
                 bind,
                 self.peerAddress(),
@@ -93,7 +93,7 @@ class CatchUpTest {
         assertThat(joiner.machine.entries()).isEqualTo(leader.machine.entries());
         Eventually.until(
                 "the copy is deleted",
-                () -> leader.folder.resolve("raft/outgoing").toFile().list().length == 0);
+                () -> leader.directory.resolve("raft/outgoing").toFile().list().length == 0);
     }
 
     @Test

@@ -24,7 +24,7 @@ final class Child implements AutoCloseable {
     private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
     private int asked;
 
-    Child(Path folder, Path keys, long id, int port, String initial, int snapshotEntries) {
+    Child(Path directory, Path keys, long id, int port, String initial, int snapshotEntries) {
         this.id = id;
         var command = new java.util.ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
@@ -38,7 +38,7 @@ final class Child implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 ChildMember.class.getName(),
                 "serve",
-                folder.toString(),
+                directory.toString(),
                 keys.toString(),
                 Long.toString(id),
                 Integer.toString(port)));

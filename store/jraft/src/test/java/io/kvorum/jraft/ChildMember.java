@@ -41,24 +41,24 @@ final class ChildMember {
         }
     }
 
-    private static void once(Path folder) {
+    private static void once(Path directory) {
         Member self = TestMember.voter(1);
-        var config = TestMember.config(folder, self, List.of(self), new PeerSecurity.PlainOnLoopback());
+        var config = TestMember.config(directory, self, List.of(self), new PeerSecurity.PlainOnLoopback());
         try (var member = TestMember.start(TestMember.snapshotEvery(5, config))) {
             member.awaitLead();
             for (int i = 0; i < 20; i++) {
                 member.write("entry-" + i);
             }
-            var snapshot = folder.resolve("raft/snapshot").toFile();
+            var snapshot = directory.resolve("raft/snapshot").toFile();
             Eventually.until("a snapshot", () -> snapshot.list() != null && snapshot.list().length > 0);
             member.log.readBarrier(Duration.ofSeconds(2));
         }
         OUT.println("written and cut");
     }
 
-    private static void bench(Path folder, int clients, int seconds) throws Exception {
+    private static void bench(Path directory, int clients, int seconds) throws Exception {
         Member self = TestMember.voter(1);
-        var config = TestMember.config(folder, self, List.of(self), new PeerSecurity.PlainOnLoopback());
+        var config = TestMember.config(directory, self, List.of(self), new PeerSecurity.PlainOnLoopback());
         long begun = System.nanoTime();
         try (var member = TestMember.start(config)) {
             member.awaitLead();
@@ -166,9 +166,9 @@ final class ChildMember {
             if (member.machine.contains(entry)) {
                 return "acked " + entry;
             }
-            Proposal.Refusal refusal = proposal.refusal().getNow(null);
-            if (refusal != null) {
-                return "refused " + refusal;
+            Proposal.Rejection rejection = proposal.rejection().getNow(null);
+            if (rejection != null) {
+                return "refused " + rejection;
             }
             java.util.concurrent.locks.LockSupport.parkNanos(200_000);
         }

@@ -28,7 +28,7 @@ class ClusterTest {
     private static final Duration LONG = Duration.ofSeconds(90);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TestKeys authority = new TestKeys("members");
     private final List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
@@ -46,7 +46,7 @@ class ClusterTest {
     }
 
     private JRaftLogConfig config(Member self, List<Member> initial) {
-        return TestMember.config(folder.resolve(self.id().toString()), self, initial, authority.of(self.id()));
+        return TestMember.config(directory.resolve(self.id().toString()), self, initial, authority.of(self.id()));
     }
 
     private void startThree() {
@@ -148,7 +148,7 @@ class ClusterTest {
     /** Retries a proposal that was rejected because the leader changed on a busy host. */
     private static void propose(TestMember member, String entry) {
         var proposal = new TestProposal(entry);
-        proposal.refusal().thenAccept(_ -> {
+        proposal.rejection().thenAccept(_ -> {
             if (!member.machine.contains(entry)) {
                 propose(member, entry);
             }
@@ -159,20 +159,20 @@ class ClusterTest {
     @Test
     void concurrentBurstsAtAllMembersSucceedAboveTheLeaderLimit() {
         startThree();
-        List<Proposal.Refusal> refused = burst();
-        for (int again = 0; again < 2 && hasLeadMoved(refused); again++) {
-            refused = burst();
+        List<Proposal.Rejection> rejected = burst();
+        for (int again = 0; again < 2 && hasLeadMoved(rejected); again++) {
+            rejected = burst();
         }
-        assertThat(refused).isEmpty();
+        assertThat(rejected).isEmpty();
     }
 
     /** Returns true if a proposal was rejected because the leader changed, and not because of overload. */
-    private static boolean hasLeadMoved(List<Proposal.Refusal> refused) {
-        return !refused.isEmpty() && refused.stream().noneMatch(Proposal.Refusal.Busy.class::isInstance);
+    private static boolean hasLeadMoved(List<Proposal.Rejection> rejected) {
+        return !rejected.isEmpty() && rejected.stream().noneMatch(Proposal.Rejection.Busy.class::isInstance);
     }
 
     /** @return the rejections among 7500 concurrent proposals */
-    private List<Proposal.Refusal> burst() {
+    private List<Proposal.Rejection> burst() {
         Eventually.until(
                 "all know the leader",
                 () -> started.stream()
@@ -188,14 +188,14 @@ class ClusterTest {
         }
         Eventually.until(
                 "all are applied or refused",
-                () -> leader().machine.count() - before + refusals(burst).size() >= burst.size());
-        return refusals(burst);
+                () -> leader().machine.count() - before + rejections(burst).size() >= burst.size());
+        return rejections(burst);
     }
 
-    private static List<Proposal.Refusal> refusals(List<TestProposal> proposals) {
+    private static List<Proposal.Rejection> rejections(List<TestProposal> proposals) {
         return proposals.stream()
-                .filter(proposal -> proposal.refusal().isDone())
-                .map(proposal -> proposal.refusal().join())
+                .filter(proposal -> proposal.rejection().isDone())
+                .map(proposal -> proposal.rejection().join())
                 .toList();
     }
 
@@ -209,10 +209,10 @@ class ClusterTest {
         assertThat(leader().written()).containsExactly("before", "after");
     }
 
-    private static Proposal.Refusal refusal(TestMember by, String entry) {
+    private static Proposal.Rejection rejection(TestMember by, String entry) {
         var proposal = new TestProposal(entry);
         by.log.propose(proposal);
-        return proposal.refusal()
+        return proposal.rejection()
                 .orTimeout(SOON.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
@@ -231,7 +231,7 @@ class ClusterTest {
             }
         }
         stop(leader);
-        Eventually.until("the loss is noticed", () -> refusal(last, "lost") instanceof Proposal.Refusal.NoLeader);
+        Eventually.until("the loss is noticed", () -> rejection(last, "lost") instanceof Proposal.Rejection.NoLeader);
 
         assertThat(last.written()).containsExactly("before");
         assertThatThrownBy(() -> last.log.readBarrier(Duration.ofMillis(300))).isInstanceOf(LogUnavailable.class);
@@ -436,12 +436,12 @@ class ClusterTest {
         }
         proposals.forEach((entry, proposal) -> Eventually.until(
                 entry + " is applied, or was surely not taken",
-                () -> leader.machine.contains(entry) || isSurelyRefused(proposal)));
+                () -> leader.machine.contains(entry) || isSurelyRejected(proposal)));
         return true;
     }
 
-    private static boolean isSurelyRefused(TestProposal proposal) {
-        return proposal.refusal().isDone() && !(proposal.refusal().join() instanceof Proposal.Refusal.Unknown);
+    private static boolean isSurelyRejected(TestProposal proposal) {
+        return proposal.rejection().isDone() && !(proposal.rejection().join() instanceof Proposal.Rejection.Unknown);
     }
 
     @Test
@@ -489,7 +489,7 @@ class ClusterTest {
     @Test
     void memberJoiningARestoredMemberReceivesASnapshot() throws Exception {
         Member first = TestMember.voter(1);
-        Path home = config(first, List.of()).folder();
+        Path home = config(first, List.of()).directory();
         RestoredLog.create(home, first, new LogPosition(1, 1));
         JournalStateMachine.seed(home.resolveSibling("state"), new LogPosition(1, 1), "restored");
         TestMember lone = start(config(first, List.of()));
@@ -515,7 +515,7 @@ class ClusterTest {
         lone.awaitLead();
         Member rogue = TestMember.voter(2);
         var rogueKeys = new TestKeys("rogue").of(rogue.id());
-        TestMember outsider = start(TestMember.config(folder.resolve("rogue"), rogue, List.of(), rogueKeys));
+        TestMember outsider = start(TestMember.config(directory.resolve("rogue"), rogue, List.of(), rogueKeys));
         lone.log.addLearner(outsider.asLearner(), SOON);
         lone.write("secret");
         Eventually.until("the leader tried", () -> !lone.log.members().isEmpty());
@@ -532,7 +532,8 @@ class ClusterTest {
         lone.awaitLead();
         Member impostor = TestMember.voter(2);
         var anothersKeys = authority.of(new MemberId(7));
-        TestMember outsider = start(TestMember.config(folder.resolve("impostor"), impostor, List.of(), anothersKeys));
+        TestMember outsider =
+                start(TestMember.config(directory.resolve("impostor"), impostor, List.of(), anothersKeys));
         lone.log.addLearner(outsider.asLearner(), SOON);
         lone.write("secret");
 
@@ -547,7 +548,7 @@ class ClusterTest {
         lone.awaitLead();
         Member plain = TestMember.voter(2);
         TestMember outsider = start(TestMember.config(
-                folder.resolve("plain"), plain, List.of(first, plain), new PeerSecurity.PlainOnLoopback()));
+                directory.resolve("plain"), plain, List.of(first, plain), new PeerSecurity.PlainOnLoopback()));
         lone.log.addLearner(outsider.asLearner(), SOON);
         lone.write("secret");
 

@@ -37,7 +37,7 @@ class FailoverTest {
     private static final long RETRY_NANOS = 10_000_000;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private final Map<Long, Integer> ports = new HashMap<>();
     private final Map<Long, Child> children = new HashMap<>();
@@ -50,9 +50,9 @@ class FailoverTest {
     @BeforeAll
     void startThree() throws Exception {
         var authority = new TestKeys("members");
-        Files.createDirectory(folder.resolve("keys"));
+        Files.createDirectory(directory.resolve("keys"));
         for (long id = 1; id <= 4; id++) {
-            authority.save(folder.resolve("keys"), new MemberId(id));
+            authority.save(directory.resolve("keys"), new MemberId(id));
             ports.put(id, TestMember.freeAddress().getPort());
         }
         initial = "1=%d,2=%d,3=%d".formatted(ports.get(1L), ports.get(2L), ports.get(3L));
@@ -70,7 +70,8 @@ class FailoverTest {
     }
 
     private Child start(long id, String members) {
-        var child = new Child(folder.resolve("member-" + id), folder.resolve("keys"), id, ports.get(id), members, 300);
+        var child = new Child(
+                directory.resolve("member-" + id), directory.resolve("keys"), id, ports.get(id), members, 300);
         children.put(id, child);
         return child;
     }

@@ -22,13 +22,13 @@ class FirstReleaseTest {
     private static final long ID = 0xa1;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     public static void main(String[] arguments) {
         try (TestMember member = start(Path.of(arguments[0]))) {
             member.awaitLead();
             names(0, 20).forEach(member::write);
-            Path snapshot = member.folder.resolve("raft/snapshot/snapshot_15");
+            Path snapshot = member.directory.resolve("raft/snapshot/snapshot_15");
             Eventually.until("a snapshot is taken", () -> Files.exists(snapshot));
         }
     }
@@ -37,17 +37,17 @@ class FirstReleaseTest {
         return IntStream.range(from, to).mapToObj(i -> "entry-" + i).toList();
     }
 
-    private static TestMember start(Path folder) {
+    private static TestMember start(Path directory) {
         Member self = TestMember.voter(ID);
-        JRaftLogConfig config = TestMember.config(folder, self, List.of(self), new PeerSecurity.PlainOnLoopback());
+        JRaftLogConfig config = TestMember.config(directory, self, List.of(self), new PeerSecurity.PlainOnLoopback());
         return TestMember.start(TestMember.snapshotEvery(15, config));
     }
 
     @Test
     void logOfTheFirstReleaseCanBeContinued() throws Exception {
-        copy(Path.of(FirstReleaseTest.class.getResource("first-release").toURI()), folder);
+        copy(Path.of(FirstReleaseTest.class.getResource("first-release").toURI()), directory);
 
-        try (TestMember member = start(folder)) {
+        try (TestMember member = start(directory)) {
             member.awaitLead();
             member.write("entry-20");
 

@@ -23,19 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ForwardedReadTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
     private final PeerSecurity plain = new PeerSecurity.PlainOnLoopback();
 
     private TestMember start(Member member) {
-        return TestMember.start(TestMember.config(folder.resolve(member.id().toString()), member, three, plain));
+        return TestMember.start(TestMember.config(directory.resolve(member.id().toString()), member, three, plain));
     }
 
     @Test
     void followerDoesNotForwardTheReadOfAnotherMember() throws Exception {
         Member third = three.getLast();
-        var addresses = new AddressBook(folder.resolve("addresses"), third.id(), third.peerAddress());
+        var addresses = new AddressBook(directory.resolve("addresses"), third.id(), third.peerAddress());
         try (TestMember first = start(three.get(0));
                 TestMember second = start(three.get(1));
                 var timers = Executors.newSingleThreadScheduledExecutor();
@@ -45,7 +45,7 @@ class ForwardedReadTest {
                         plain,
                         timers,
                         addresses,
-                        new StoredClusterId(folder.resolve("cluster"), first.log.clusterId(), three))) {
+                        new StoredClusterId(directory.resolve("cluster"), first.log.clusterId(), three))) {
             first.write("one");
             second.awaitEntry("one");
             var follower = PeerName.of(three.get(first.leads() ? 1 : 0));

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a member that must receive the leader's snapshot on a small disk. */
 class FullDiskSnapshotTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void memberWithoutSpaceForTheSnapshotReportsItAndRecovers() throws Exception {
-        var disk = new SmallDisk(folder, folder.resolve("2/raft"), 48);
+        var disk = new SmallDisk(directory, directory.resolve("2/raft"), 48);
 
         assertThat(disk.run(Joiner.class)).as(disk.said()).isZero();
     }
@@ -34,18 +34,18 @@ class FullDiskSnapshotTest {
         private Joiner() {}
 
         public static void main(String[] arguments) throws IOException {
-            Path folder = Path.of(arguments[0]);
+            Path directory = Path.of(arguments[0]);
             Member first = TestMember.voter(1);
-            TestMember leader = start(folder, first, List.of(first));
+            TestMember leader = start(directory, first, List.of(first));
             leader.awaitLead();
             String large = "x".repeat(60_000);
             for (int i = 0; i < 400; i++) {
                 leader.write(i + large);
             }
-            Path ballast = folder.resolve("2/raft/ballast");
+            Path ballast = directory.resolve("2/raft/ballast");
             Files.write(ballast, new byte[30 << 20]);
 
-            TestMember joiner = start(folder, TestMember.voter(2), List.of());
+            TestMember joiner = start(directory, TestMember.voter(2), List.of());
             leader.log.addLearner(joiner.asLearner(), SOON);
             Eventually.until(
                     "it says what it needs",
@@ -63,11 +63,11 @@ class FullDiskSnapshotTest {
             System.exit(0);
         }
 
-        private static TestMember start(Path folder, Member member, List<Member> initial) {
+        private static TestMember start(Path directory, Member member, List<Member> initial) {
             return TestMember.start(TestMember.snapshotEvery(
                     40,
                     TestMember.config(
-                            folder.resolve(member.id().toString()),
+                            directory.resolve(member.id().toString()),
                             member,
                             initial,
                             new PeerSecurity.PlainOnLoopback())));
@@ -76,7 +76,7 @@ class FullDiskSnapshotTest {
 
     @Test
     void logIsResetAfterAReceivedSnapshotOnceThereIsSpace() throws Exception {
-        var disk = new SmallDisk(folder, folder.resolve("log"), 8);
+        var disk = new SmallDisk(directory, directory.resolve("log"), 8);
 
         assertThat(disk.run(Reset.class)).as(disk.said()).isZero();
     }

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a child process with the log of one of three members on a small, privately mounted file system. */
 class FullDiskTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void memberWithAFullDiskTransfersLeadershipRejectsWritesAndRecovers() throws Exception {
-        var disk = new SmallDisk(folder, folder.resolve("1/raft"), 24);
+        var disk = new SmallDisk(directory, directory.resolve("1/raft"), 24);
 
         assertThat(disk.run(Child.class)).as(disk.said()).isZero();
     }
@@ -32,16 +32,19 @@ class FullDiskTest {
         private Child() {}
 
         public static void main(String[] arguments) throws IOException {
-            Path folder = Path.of(arguments[0]);
+            Path directory = Path.of(arguments[0]);
             List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
             List<TestMember> members = three.stream()
                     .map(member -> TestMember.start(TestMember.config(
-                            folder.resolve(member.id().toString()), member, three, new PeerSecurity.PlainOnLoopback())))
+                            directory.resolve(member.id().toString()),
+                            member,
+                            three,
+                            new PeerSecurity.PlainOnLoopback())))
                     .toList();
             TestMember full = members.getFirst();
             lead(members, full);
             full.write("before");
-            Path ballast = folder.resolve("1/raft/ballast");
+            Path ballast = directory.resolve("1/raft/ballast");
             Files.write(ballast, new byte[18 << 20]);
 
             String large = "x".repeat(50_000);
@@ -50,16 +53,16 @@ class FullDiskTest {
                 for (TestMember member : members) {
                     member.log.propose(new TestProposal("fill-" + written[0]++ + large));
                 }
-                return refusal(full) != null
+                return rejection(full) != null
                         && !full.leads()
                         && (members.get(1).leads() || members.get(2).leads());
             });
-            assertThat(refusal(full).toString()).contains("is full");
+            assertThat(rejection(full).toString()).contains("is full");
             members.get(1).write("by the others");
 
             Files.delete(ballast);
             full.awaitEntry("by the others");
-            Eventually.until("it takes writes again", () -> refusal(full) == null);
+            Eventually.until("it takes writes again", () -> rejection(full) == null);
             lead(members, full);
             full.write("after");
             members.get(2).awaitEntry("after");
@@ -78,14 +81,14 @@ class FullDiskTest {
             });
         }
 
-        private static Proposal.Refusal refusal(TestMember member) {
+        private static Proposal.Rejection rejection(TestMember member) {
             var probe = new TestProposal("probe-" + System.nanoTime());
             member.log.propose(probe);
             Eventually.until(
                     "an end",
-                    () -> probe.refusal().isDone()
+                    () -> probe.rejection().isDone()
                             || member.machine.contains(probe.entry().utf8()));
-            return probe.refusal().getNow(null);
+            return probe.rejection().getNow(null);
         }
     }
 }

@@ -42,10 +42,10 @@ public final class JournalStateMachine implements StateMachine {
     volatile boolean loaded;
     volatile Runnable beforeCopy = () -> {};
 
-    JournalStateMachine(Path folder) {
+    JournalStateMachine(Path directory) {
         try {
-            Files.createDirectories(folder);
-            this.file = folder.resolve("journal");
+            Files.createDirectories(directory);
+            this.file = directory.resolve("journal");
             read();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -53,9 +53,9 @@ public final class JournalStateMachine implements StateMachine {
     }
 
     /** Creates a state with one entry before the state machine exists. */
-    static void seed(Path folder, LogPosition position, String entry) throws IOException {
-        Files.createDirectories(folder);
-        try (var out = new DataOutputStream(Files.newOutputStream(folder.resolve("journal")))) {
+    static void seed(Path directory, LogPosition position, String entry) throws IOException {
+        Files.createDirectories(directory);
+        try (var out = new DataOutputStream(Files.newOutputStream(directory.resolve("journal")))) {
             out.writeLong(position.term());
             out.writeLong(position.index());
             out.writeUTF(entry);
@@ -173,15 +173,15 @@ public final class JournalStateMachine implements StateMachine {
     }
 
     @Override
-    public LogPosition saveSnapshot(Path folder) {
+    public LogPosition saveSnapshot(Path directory) {
         beforeCopy.run();
-        return copyTo(folder);
+        return copyTo(directory);
     }
 
-    private synchronized LogPosition copyTo(Path folder) {
+    private synchronized LogPosition copyTo(Path directory) {
         try {
             persist();
-            Files.copy(file, folder.resolve("journal"));
+            Files.copy(file, directory.resolve("journal"));
             return applied;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -189,10 +189,10 @@ public final class JournalStateMachine implements StateMachine {
     }
 
     @Override
-    public synchronized void loadSnapshot(Path folder) {
+    public synchronized void loadSnapshot(Path directory) {
         try {
             out.close();
-            Files.copy(folder.resolve("journal"), file, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(directory.resolve("journal"), file, StandardCopyOption.REPLACE_EXISTING);
             read();
             loaded = true;
         } catch (IOException e) {

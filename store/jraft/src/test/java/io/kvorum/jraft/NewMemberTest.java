@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Tests what the leader's log reports while a member joins. */
 class NewMemberTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final TestKeys authority = new TestKeys("members");
 
@@ -37,8 +37,8 @@ class NewMemberTest {
         said.start();
         var logger = (Logger) LoggerFactory.getLogger("com.alipay.sofa.jraft");
         try (var door = new SlowDoor(behind);
-                TestMember lone = TestMember.start(
-                        TestMember.config(folder.resolve("first"), first, List.of(first), authority.of(first.id())));
+                TestMember lone = TestMember.start(TestMember.config(
+                        directory.resolve("first"), first, List.of(first), authority.of(first.id())));
                 TestMember joiner = TestMember.start(reachedBy(door.address(), new Member(second, behind, true)))) {
             lone.awaitLead();
             lone.write("before");
@@ -59,9 +59,9 @@ class NewMemberTest {
 
     private JRaftLogConfig reachedBy(InetSocketAddress address, Member joiner) {
         JRaftLogConfig plain =
-                TestMember.config(folder.resolve("second"), joiner, List.of(), authority.of(joiner.id()));
+                TestMember.config(directory.resolve("second"), joiner, List.of(), authority.of(joiner.id()));
         return new JRaftLogConfig(
-                plain.folder(),
+                plain.directory(),
                 plain.self(),
                 plain.bind(),
                 address,

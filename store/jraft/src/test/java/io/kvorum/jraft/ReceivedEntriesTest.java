@@ -42,7 +42,7 @@ class ReceivedEntriesTest {
     private static final int BATCHES = 64;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
     private final Member self = TestMember.voter(1);
@@ -64,8 +64,8 @@ class ReceivedEntriesTest {
     }
 
     private PeerNetwork network(Member member) {
-        var addresses = new AddressBook(folder.resolve("book-" + member.id()), member.id(), member.peerAddress());
-        var cluster = new StoredClusterId(folder.resolve("cluster-" + member.id()), 7, all);
+        var addresses = new AddressBook(directory.resolve("book-" + member.id()), member.id(), member.peerAddress());
+        var cluster = new StoredClusterId(directory.resolve("cluster-" + member.id()), 7, all);
         return new PeerNetwork(
                 member.id(), member.peerAddress(), new PeerSecurity.PlainOnLoopback(), timers, addresses, cluster);
     }
@@ -130,7 +130,8 @@ class ReceivedEntriesTest {
         var server = new PeerServer(here);
         RaftRpcServerFactory.addRaftRequestProcessors(server, here.workers(), here.workers());
         server.init(null);
-        var options = new MemberOptions(TestMember.config(folder, self, all, new PeerSecurity.PlainOnLoopback()), here);
+        var options =
+                new MemberOptions(TestMember.config(directory, self, all, new PeerSecurity.PlainOnLoopback()), here);
         NodeManager.getInstance().addAddress(PeerName.of(self).getEndpoint());
         assertThat(NodeManager.getInstance().add(new SlowFollower(options.getRaftOptions())))
                 .isTrue();

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SingleMemberTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Member self = TestMember.voter(0xa1);
 
     private JRaftLogConfig config() {
-        return TestMember.config(folder, self, List.of(self), new PeerSecurity.PlainOnLoopback());
+        return TestMember.config(directory, self, List.of(self), new PeerSecurity.PlainOnLoopback());
     }
 
     private TestMember start() {
@@ -69,7 +69,7 @@ class SingleMemberTest {
                 member.write("entry-" + i);
             }
         }
-        Files.delete(folder.resolve("state/journal"));
+        Files.delete(directory.resolve("state/journal"));
         try (var member = start()) {
             member.awaitEntry("entry-19");
 
@@ -117,7 +117,7 @@ class SingleMemberTest {
     }
 
     private List<String> segments() {
-        try (var files = Files.list(folder.resolve("raft/log"))) {
+        try (var files = Files.list(directory.resolve("raft/log"))) {
             return files.map(path -> path.getFileName().toString()).sorted().toList();
         } catch (java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
@@ -134,10 +134,10 @@ class SingleMemberTest {
             }
             Eventually.until(
                     "a snapshot is taken",
-                    () -> Files.isDirectory(folder.resolve("raft/snapshot"))
-                            && folder.resolve("raft/snapshot").toFile().list().length > 0);
+                    () -> Files.isDirectory(directory.resolve("raft/snapshot"))
+                            && directory.resolve("raft/snapshot").toFile().list().length > 0);
         }
-        Files.delete(folder.resolve("state/journal"));
+        Files.delete(directory.resolve("state/journal"));
 
         assertThatThrownBy(() -> TestMember.start(config))
                 .isInstanceOf(LogUnusable.class)
@@ -150,7 +150,7 @@ class SingleMemberTest {
             member.write("before");
         }
         var moved = new Member(self.id(), TestMember.freeAddress(), false);
-        var config = TestMember.config(folder, moved, List.of(), new PeerSecurity.PlainOnLoopback());
+        var config = TestMember.config(directory, moved, List.of(), new PeerSecurity.PlainOnLoopback());
         try (var member = TestMember.start(config)) {
             member.awaitLead();
             member.write("after");
@@ -164,7 +164,7 @@ class SingleMemberTest {
         var limits = new JRaftLogConfig.Limits(10, 1000, 100, 16, 1000);
         var c = config();
         var config = new JRaftLogConfig(
-                c.folder(),
+                c.directory(),
                 c.self(),
                 c.bind(),
                 c.advertised(),
@@ -184,10 +184,10 @@ class SingleMemberTest {
             Eventually.until(
                     "each is applied or refused",
                     () -> proposals.stream()
-                            .allMatch(p -> p.refusal().isDone()
+                            .allMatch(p -> p.rejection().isDone()
                                     || member.machine.contains(p.entry().utf8())));
 
-            assertThat(proposals).anyMatch(p -> p.refusal().getNow(null) instanceof Proposal.Refusal.Busy);
+            assertThat(proposals).anyMatch(p -> p.rejection().getNow(null) instanceof Proposal.Rejection.Busy);
             assertThatThrownBy(() -> member.log.propose(new TestProposal("y".repeat(101))))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("limit of 100");
@@ -204,7 +204,7 @@ class SingleMemberTest {
             burst.forEach(member.log::propose);
 
             Eventually.until("all are applied", () -> member.machine.count() == burst.size());
-            assertThat(burst).noneMatch(proposal -> proposal.refusal().isDone());
+            assertThat(burst).noneMatch(proposal -> proposal.rejection().isDone());
         }
     }
 
@@ -231,13 +231,13 @@ class SingleMemberTest {
     @Test
     void plainConnectionsAreForLoopbackOnlyAndAWildcardIsNever() {
         assertThatThrownBy(() -> TestMember.config(
-                        folder,
+                        directory,
                         new Member(self.id(), new InetSocketAddress("0.0.0.0", 1234), false),
                         List.of(),
                         new PeerSecurity.PlainOnLoopback()))
                 .isInstanceOf(IllegalArgumentException.class);
         var routable = new Member(self.id(), new InetSocketAddress("192.0.2.1", 1234), false);
-        var config = TestMember.config(folder, routable, List.of(), new PeerSecurity.PlainOnLoopback());
+        var config = TestMember.config(directory, routable, List.of(), new PeerSecurity.PlainOnLoopback());
         assertThatThrownBy(() -> TestMember.start(config))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("loopback");

@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A small file system that only a child process sees, in its own mount namespace. */
 final class SmallDisk {
-    private final Path folder;
+    private final Path directory;
     private final Path mount;
     private final int mebibytes;
 
     /**
-     * @param folder passed to the child, and also stores its output
+     * @param directory passed to the child, and also stores its output
      * @param mount the mount point of the small disk
      */
-    SmallDisk(Path folder, Path mount, int mebibytes) throws IOException, InterruptedException {
-        this.folder = folder;
+    SmallDisk(Path directory, Path mount, int mebibytes) throws IOException, InterruptedException {
+        this.directory = directory;
         this.mount = Files.createDirectories(mount);
         this.mebibytes = mebibytes;
         Assumptions.assumeTrue(run("true") == 0, "needs the right to mount a file system in a name space of its own");
@@ -29,7 +29,7 @@ final class SmallDisk {
     int run(Class<?> program) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return run("%s -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' '%s' %s"
-                .formatted(java, System.getProperty("java.class.path"), program.getName(), folder));
+                .formatted(java, System.getProperty("java.class.path"), program.getName(), directory));
     }
 
     private int run(String command) throws IOException, InterruptedException {
@@ -40,7 +40,7 @@ final class SmallDisk {
                         "-c",
                         "mount -t tmpfs -o size=%dm tmpfs %s && exec %s".formatted(mebibytes, mount, command))
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("said").toFile())
+                .redirectOutput(directory.resolve("said").toFile())
                 .start();
         try {
             assertThat(child.waitFor(90, TimeUnit.SECONDS)).isTrue();
@@ -51,6 +51,6 @@ final class SmallDisk {
     }
 
     String said() throws IOException {
-        return Files.readString(folder.resolve("said"));
+        return Files.readString(directory.resolve("said"));
     }
 }

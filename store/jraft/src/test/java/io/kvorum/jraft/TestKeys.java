@@ -101,16 +101,16 @@ public final class TestKeys {
         return security(memberStore(id));
     }
 
-    void save(Path folder, MemberId id) {
-        try (OutputStream out = Files.newOutputStream(folder.resolve(id + ".p12"))) {
+    void save(Path directory, MemberId id) {
+        try (OutputStream out = Files.newOutputStream(directory.resolve(id + ".p12"))) {
             memberStore(id).store(out, PASSWORD);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    static PeerSecurity load(Path folder, MemberId id) {
-        try (InputStream in = Files.newInputStream(folder.resolve(id + ".p12"))) {
+    static PeerSecurity load(Path directory, MemberId id) {
+        try (InputStream in = Files.newInputStream(directory.resolve(id + ".p12"))) {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(in, PASSWORD);
             return security(store);

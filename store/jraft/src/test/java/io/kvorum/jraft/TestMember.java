@@ -17,15 +17,15 @@ public final class TestMember implements AutoCloseable {
 
     public final MemberId id;
     final InetSocketAddress address;
-    public final Path folder;
+    public final Path directory;
     public final JournalStateMachine machine;
     public final JRaftLog log;
 
     private TestMember(JRaftLogConfig config) {
         this.id = config.self();
         this.address = config.bind();
-        this.folder = config.folder().getParent();
-        this.machine = new JournalStateMachine(folder.resolve("state"));
+        this.directory = config.directory().getParent();
+        this.machine = new JournalStateMachine(directory.resolve("state"));
         this.log = JRaftLog.open(config);
     }
 
@@ -35,9 +35,9 @@ public final class TestMember implements AutoCloseable {
         return member;
     }
 
-    public static JRaftLogConfig config(Path folder, Member self, List<Member> initial, PeerSecurity security) {
+    public static JRaftLogConfig config(Path directory, Member self, List<Member> initial, PeerSecurity security) {
         return new JRaftLogConfig(
-                folder.resolve("raft"),
+                directory.resolve("raft"),
                 self.id(),
                 self.peerAddress(),
                 self.peerAddress(),
@@ -50,7 +50,7 @@ public final class TestMember implements AutoCloseable {
 
     static JRaftLogConfig snapshotEvery(int entries, JRaftLogConfig c) {
         return new JRaftLogConfig(
-                c.folder(),
+                c.directory(),
                 c.self(),
                 c.bind(),
                 c.advertised(),
@@ -64,7 +64,7 @@ public final class TestMember implements AutoCloseable {
     /** Sets an election timeout so long that only a transfer changes the leader, even on a busy host. */
     static JRaftLogConfig patient(JRaftLogConfig c) {
         return new JRaftLogConfig(
-                c.folder(),
+                c.directory(),
                 c.self(),
                 c.bind(),
                 c.advertised(),
@@ -78,7 +78,7 @@ public final class TestMember implements AutoCloseable {
     /** The same member at another address. */
     public static JRaftLogConfig movedTo(InetSocketAddress address, JRaftLogConfig c) {
         return new JRaftLogConfig(
-                c.folder(),
+                c.directory(),
                 c.self(),
                 address,
                 address,
@@ -124,7 +124,7 @@ public final class TestMember implements AutoCloseable {
         log.propose(proposal);
         Eventually.until(
                 "answer for " + entry,
-                () -> machine.contains(entry) || proposal.refusal().isDone());
+                () -> machine.contains(entry) || proposal.rejection().isDone());
         return machine.contains(entry);
     }
 

@@ -16,51 +16,51 @@ class UndecidedEntriesTest {
     void entryIsRejectedOnlyAfterTheNextLeaderReportsItsReadIndex() throws InterruptedException {
         var asked = new CountDownLatch(1);
         var told = new CountDownLatch(1);
-        var refused = new CountDownLatch(1);
+        var rejected = new CountDownLatch(1);
         var entries = new UndecidedEntries(deadline -> {
             asked.countDown();
             await(told);
         });
 
-        entries.add(refused::countDown);
+        entries.add(rejected::countDown);
         await(asked);
-        assertThat(refused.getCount()).isOne();
+        assertThat(rejected.getCount()).isOne();
         told.countDown();
 
-        assertThat(refused.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(rejected.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void entryAddedDuringAWaitGetsANewReadIndex() throws InterruptedException {
         var asked = new CountDownLatch(2);
         var told = new CountDownLatch(1);
-        var refused = new CountDownLatch(2);
+        var rejected = new CountDownLatch(2);
         Consumer<Deadline> barrier = deadline -> {
             asked.countDown();
             await(told);
         };
         var entries = new UndecidedEntries(barrier);
 
-        entries.add(refused::countDown);
+        entries.add(rejected::countDown);
         Eventually.until("the leader is asked", () -> asked.getCount() == 1);
-        entries.add(refused::countDown);
+        entries.add(rejected::countDown);
         told.countDown();
 
-        assertThat(refused.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(rejected.await(10, TimeUnit.SECONDS)).isTrue();
         assertThat(asked.getCount()).isZero();
     }
 
     @Test
     void withoutALeaderAnEntryIsStillRejected() throws InterruptedException {
-        var refused = new CountDownLatch(2);
+        var rejected = new CountDownLatch(2);
         var entries = new UndecidedEntries(deadline -> {
             throw new LogUnavailable("no leader");
         });
 
-        entries.add(refused::countDown);
-        entries.add(refused::countDown);
+        entries.add(rejected::countDown);
+        entries.add(rejected::countDown);
 
-        assertThat(refused.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(rejected.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     private static void await(CountDownLatch latch) {

@@ -25,23 +25,23 @@ public sealed interface Outcome {
     record Changed() implements Outcome {}
 
     /** Nothing was changed. */
-    sealed interface Refused extends Outcome {}
+    sealed interface Rejected extends Outcome {}
 
-    record RevisionCompacted(Revision compacted) implements Refused {}
+    record RevisionCompacted(Revision compacted) implements Rejected {}
 
-    record RevisionInFuture(Revision asked, Revision newest) implements Refused {}
+    record RevisionInFuture(Revision asked, Revision newest) implements Rejected {}
 
-    record LeaseMissing(LeaseId id) implements Refused {}
+    record LeaseMissing(LeaseId id) implements Rejected {}
 
-    record LeaseExists(LeaseId id) implements Refused {}
+    record LeaseExists(LeaseId id) implements Rejected {}
 
-    record Malformed(String reason) implements Refused {}
+    record Malformed(String reason) implements Rejected {}
 
     /** The NOSPACE alarm is active. */
-    record NoSpace() implements Refused {}
+    record NoSpace() implements Rejected {}
 
     /** The CORRUPT alarm is active. */
-    record Corrupt() implements Refused {}
+    record Corrupt() implements Rejected {}
 
-    record AuthRefused(AuthProblem problem) implements Refused {}
+    record AuthRejected(AuthProblem problem) implements Rejected {}
 }

@@ -2,28 +2,28 @@ package io.kvorum.raft;
 
 import io.kvorum.model.Bytes;
 
-/** A proposed entry. The proposer either sees it applied or gets a call to {@link #refused}. */
+/** A proposed entry. The proposer either sees it applied or gets a call to {@link #rejected}. */
 public interface Proposal {
     Bytes entry();
 
     /** Called at most once, on a thread of the log, when the entry surely or possibly will not be committed; must not block. */
-    void refused(Refusal refusal);
+    void rejected(Rejection rejection);
 
     /** The reason why a proposal failed. */
-    sealed interface Refusal {
+    sealed interface Rejection {
         /** Not committed: there is no leader. */
-        record NoLeader() implements Refusal {}
+        record NoLeader() implements Rejection {}
 
         /** Not committed: too many proposals are in flight; retry later. */
-        record Busy() implements Refusal {}
+        record Busy() implements Rejection {}
 
         /** May still be committed: leadership changed or the connection failed while the entry was in flight. */
-        record Unknown(String reason) implements Refusal {}
+        record Unknown(String reason) implements Rejection {}
 
         /** Not committed: the disk is full; retry when there is free space. */
-        record DiskFull(String reason) implements Refusal {}
+        record DiskFull(String reason) implements Rejection {}
 
         /** Not committed: the log is stopped or has failed. */
-        record Stopped(String reason) implements Refusal {}
+        record Stopped(String reason) implements Rejection {}
     }
 }

@@ -35,13 +35,13 @@ public interface StateMachine {
     }
 
     /** Writes a copy of the state into an existing, empty directory. Runs on a separate thread, concurrently with apply. */
-    LogPosition saveSnapshot(Path folder);
+    LogPosition saveSnapshot(Path directory);
 
     /**
      * Replaces the whole state with the copy that another member's {@link #saveSnapshot} wrote into the directory. The state machine may
      * take ownership of the files: they are not modified or loaded again.
      */
-    void loadSnapshot(Path folder);
+    void loadSnapshot(Path directory);
 
     /** The log has failed, for example because of a disk error or corruption. The member must stop serving and report why. */
     void failed(String reason, Throwable cause);

@@ -20,9 +20,9 @@ import java.util.TreeMap;
  */
 public final class SnapshotFile implements SnapshotContent, AutoCloseable {
     /** Metadata buckets have few entries, so more indicate corruption. */
-    private static final int MOST_FACTS = 1024;
+    private static final int MAX_FACTS = 1024;
 
-    private static final int MOST_FACT_BYTES = 64 << 10;
+    private static final int MAX_FACT_BYTES = 64 << 10;
 
     private final DatabaseFile database;
 
@@ -106,9 +106,9 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
     private SortedMap<Bytes, Bytes> small(EtcdBucket bucket) {
         SortedMap<Bytes, Bytes> entries = new TreeMap<>();
         walk(bucket, entry -> {
-            if (entries.size() == MOST_FACTS || entry.value().length() > MOST_FACT_BYTES) {
+            if (entries.size() == MAX_FACTS || entry.value().length() > MAX_FACT_BYTES) {
                 throw entry.damaged("the bucket %s has more than %d entries, or one of more than %d bytes"
-                        .formatted(bucket.text(), MOST_FACTS, MOST_FACT_BYTES));
+                        .formatted(bucket.text(), MAX_FACTS, MAX_FACT_BYTES));
             }
             // Copies the bytes, because a slice would retain its whole page.
             entries.put(

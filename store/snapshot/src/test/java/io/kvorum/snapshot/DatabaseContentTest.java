@@ -21,7 +21,7 @@ class DatabaseContentTest implements StoreCalls {
     private static final int KEYS = 120;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Store store;
 
@@ -33,7 +33,7 @@ class DatabaseContentTest implements StoreCalls {
     @BeforeEach
     void open() {
         store = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), InstantSource.system());
+                EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), InstantSource.system());
     }
 
     @AfterEach
@@ -47,7 +47,7 @@ class DatabaseContentTest implements StoreCalls {
             put("k" + i, "v");
         }
         List<Bytes> revisions = new ArrayList<>();
-        try (var content = new DatabaseContent(store, 4096, folder)) {
+        try (var content = new DatabaseContent(store, 4096, directory)) {
             content.scan(EtcdBucket.KEY, (revision, ignored) -> revisions.add(revision));
         }
 

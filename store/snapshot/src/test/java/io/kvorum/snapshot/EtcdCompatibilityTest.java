@@ -22,7 +22,7 @@ class EtcdCompatibilityTest {
     private static final int LARGE = 1536 * 1024 - 256;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void judge() {
@@ -40,7 +40,7 @@ class EtcdCompatibilityTest {
     }
 
     private void assertSameStatus(MemoryContent content) throws Exception {
-        Path file = folder.resolve("ours.db");
+        Path file = directory.resolve("ours.db");
         SnapshotStatus written = SnapshotWriter.write(file, content);
 
         assertThat(RealEtcd.status(file)).isEqualTo(written);
@@ -83,7 +83,7 @@ class EtcdCompatibilityTest {
             etcd.delete("largest");
             assertThat(etcd.all(0).get(Key.of("after")).modified()).isEqualTo(new Revision(content.revision + 1));
 
-            Path again = folder.resolve("again.db");
+            Path again = directory.resolve("again.db");
             etcd.save(again);
             try (SnapshotFile snapshot = SnapshotFile.open(again)) {
                 NavigableMap<Bytes, Bytes> history =
@@ -114,26 +114,26 @@ class EtcdCompatibilityTest {
     }
 
     private RealEtcd restored(MemoryContent content) throws Exception {
-        Path file = folder.resolve("ours.db");
+        Path file = directory.resolve("ours.db");
         SnapshotWriter.write(file, content);
         RealEtcd.Ran ran = RealEtcd.etcdctl(
-                "snapshot", "restore", file.toString(), "--data-dir=" + folder.resolve("data"), "--name=default");
+                "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data"), "--name=default");
         assertThat(ran.code()).as("%s", ran).isZero();
-        return RealEtcd.start(folder);
+        return RealEtcd.start(directory);
     }
 
     @Test
     void weReadWhatARealEtcdSaved() throws Exception {
-        Path file = folder.resolve("theirs.db");
+        Path file = directory.resolve("theirs.db");
         NavigableMap<Key, KeyValue> served;
-        try (RealEtcd etcd = RealEtcd.start(folder)) {
+        try (RealEtcd etcd = RealEtcd.start(directory)) {
             live(etcd);
             served = etcd.all(0);
             etcd.save(file);
         }
 
         try (SnapshotFile snapshot = SnapshotFile.open(file);
-                SnapshotFile database = SnapshotFile.openUnverified(folder.resolve("data/member/snap/db"))) {
+                SnapshotFile database = SnapshotFile.openUnverified(directory.resolve("data/member/snap/db"))) {
             NavigableMap<Key, KeyValue> read = aliveIn(snapshot);
             assertThat(read).isEqualTo(served);
             assertThat(aliveIn(database)).isEqualTo(served);
@@ -147,7 +147,7 @@ class EtcdCompatibilityTest {
             assertThat(MemoryContent.copyOf(snapshot).buckets.get(EtcdBucket.MEMBERS))
                     .hasSize(1);
         }
-        Path copy = folder.resolve("copy.db");
+        Path copy = directory.resolve("copy.db");
         try (SnapshotFile snapshot = SnapshotFile.open(file)) {
             SnapshotStatus copied = SnapshotWriter.write(copy, snapshot);
             assertThat(copied.hash()).isEqualTo(snapshot.status().hash());

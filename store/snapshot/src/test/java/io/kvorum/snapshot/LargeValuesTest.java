@@ -24,10 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeValuesTest implements StoreCalls {
     private static final int KEYS = 35;
     private static final String VALUE = "x".repeat(1_400_000);
-    private static final long MOST_BYTES = 32 << 20;
+    private static final long MAX_BYTES = 32 << 20;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Store store;
     private LargestResponse read;
@@ -47,7 +47,8 @@ class LargeValuesTest implements StoreCalls {
     }
 
     private Store open(String name) {
-        return EmbeddedStore.open(EngineConfig.in(folder.resolve(name)), new SingleMemberLog(), InstantSource.system());
+        return EmbeddedStore.open(
+                EngineConfig.in(directory.resolve(name)), new SingleMemberLog(), InstantSource.system());
     }
 
     @AfterEach
@@ -57,9 +58,10 @@ class LargeValuesTest implements StoreCalls {
 
     @Test
     void aCopyReadsFewOfThemAtATime() {
-        assertThat(StoreCopy.into(folder.resolve("copy"), read, false).keys()).isEqualTo(KEYS);
+        assertThat(StoreCopy.into(directory.resolve("copy"), read, false).keys())
+                .isEqualTo(KEYS);
 
-        assertThat(read.bytes()).isLessThan(MOST_BYTES);
+        assertThat(read.bytes()).isLessThan(MAX_BYTES);
         var all = new Operation.Range(KeyRange.all());
         try (Store copy = open("copy")) {
             assertThat(copy.range(all, Consistency.LINEARIZABLE).answer())
@@ -70,11 +72,11 @@ class LargeValuesTest implements StoreCalls {
     @Test
     void aSnapshotOfADatabaseReadsFewOfThemAtATime() {
         List<Long> sizes = new ArrayList<>();
-        try (var content = new DatabaseContent(read, 4096, folder)) {
+        try (var content = new DatabaseContent(read, 4096, directory)) {
             content.scan(EtcdBucket.KEY, (_, value) -> sizes.add((long) value.length()));
         }
 
         assertThat(sizes).hasSize(KEYS).allMatch(size -> size > VALUE.length());
-        assertThat(read.bytes()).isLessThan(MOST_BYTES);
+        assertThat(read.bytes()).isLessThan(MAX_BYTES);
     }
 }

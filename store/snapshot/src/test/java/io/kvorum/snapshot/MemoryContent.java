@@ -77,7 +77,7 @@ final class MemoryContent implements SnapshotContent {
     }
 
     /** Many keys, some changed and some deleted again. */
-    static MemoryContent lively(long seed, int changes, int mostValueBytes) {
+    static MemoryContent lively(long seed, int changes, int maxValueBytes) {
         SplittableRandom random = new SplittableRandom(seed);
         MemoryContent content = new MemoryContent();
         for (int i = 0; i < changes; i++) {
@@ -85,7 +85,7 @@ final class MemoryContent implements SnapshotContent {
             if (random.nextInt(10) == 0 && content.alive.containsKey(Key.of(key))) {
                 content.delete(key);
             } else {
-                content.put(key, value(random, random.nextInt(mostValueBytes)));
+                content.put(key, value(random, random.nextInt(maxValueBytes)));
             }
         }
         return content;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Assumptions;
 final class RealEtcd implements AutoCloseable {
     private static final Path ETCD = Path.of("/usr/bin/etcd");
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern PAIR = Pattern.compile("\\{\"key\":\"[^}]*}");
 
     private final int clientPort;
@@ -49,12 +49,12 @@ final class RealEtcd implements AutoCloseable {
     }
 
     /** Starts etcd on the subdirectory {@code data}, which may be the result of a restore. */
-    static RealEtcd start(Path folder) throws Exception {
+    static RealEtcd start(Path directory) throws Exception {
         int client = freePort();
         int peer = freePort();
         List<String> command = List.of(
                 ETCD.toString(),
-                "--data-dir=" + folder.resolve("data"),
+                "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=http://127.0.0.1:" + client,
                 "--advertise-client-urls=http://127.0.0.1:" + client,
                 "--listen-peer-urls=http://127.0.0.1:" + peer,
@@ -62,14 +62,15 @@ final class RealEtcd implements AutoCloseable {
                 "--initial-cluster=default=http://127.0.0.1:" + peer);
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("etcd.log").toFile())
+                .redirectOutput(directory.resolve("etcd.log").toFile())
                 .start();
         RealEtcd etcd = new RealEtcd(client, process);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!etcd.isServing()) {
             if (System.nanoTime() > deadline || !process.isAlive()) {
                 etcd.close();
-                throw new IllegalStateException("etcd does not serve: " + Files.readString(folder.resolve("etcd.log")));
+                throw new IllegalStateException(
+                        "etcd does not serve: " + Files.readString(directory.resolve("etcd.log")));
             }
         }
         return etcd;
@@ -91,10 +92,10 @@ final class RealEtcd implements AutoCloseable {
     }
 
     static Ran etcdctl(String... arguments) throws Exception {
-        return run(PATIENCE, arguments);
+        return run(TIMEOUT, arguments);
     }
 
-    private static Ran run(Duration patience, String... arguments) throws Exception {
+    private static Ran run(Duration timeout, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(ETCDCTL.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -105,7 +106,7 @@ final class RealEtcd implements AutoCloseable {
             Process process = builder.redirectOutput(out.toFile())
                     .redirectError(log.toFile())
                     .start();
-            if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
                 throw new IllegalStateException("etcdctl did not end: " + command);
             }
@@ -152,7 +153,7 @@ final class RealEtcd implements AutoCloseable {
     /** Calls the JSON gateway. */
     String call(String path, String body) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + clientPort + "/v3/" + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());

@@ -27,21 +27,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RestoreTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aRestoredStoreHasTheSameHashAsARealEtcdRestoredFromTheSameFile() throws Exception {
         RealEtcd.mustBeInstalled();
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, MemoryContent.lively(8, 20_000, 300));
         RealEtcd.Ran ran = RealEtcd.etcdctl(
-                "snapshot", "restore", file.toString(), "--data-dir=" + folder.resolve("data"), "--name=default");
+                "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data"), "--name=default");
         assertThat(ran.code()).as("%s", ran).isZero();
 
-        Revision revision = SnapshotRestore.into(folder.resolve("state"), file, 0);
+        Revision revision = SnapshotRestore.into(directory.resolve("state"), file, 0);
 
         try (EmbeddedStore store = open();
-                RealEtcd etcd = RealEtcd.start(folder)) {
+                RealEtcd etcd = RealEtcd.start(directory)) {
             assertThat(store.revision()).isEqualTo(revision);
             assertThat(store.upkeep().hashHistory(Revision.ZERO).hash()).isEqualTo(etcd.hashHistory());
         }
@@ -57,10 +57,10 @@ class RestoreTest {
         content.put("c", Bytes.utf8("1"));
         content.delete("c");
         long seen = content.revision + 1000;
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, content);
 
-        SnapshotRestore.into(folder.resolve("state"), file, SnapshotRestore.REVISION_JUMP);
+        SnapshotRestore.into(directory.resolve("state"), file, SnapshotRestore.REVISION_JUMP);
 
         try (EmbeddedStore store = open()) {
             var all = store.range(new Operation.Range(KeyRange.all()), Consistency.LINEARIZABLE);
@@ -87,11 +87,11 @@ class RestoreTest {
     @Test
     void aSnapshotOfARestoredStoreRestoresInARealEtcd() throws Exception {
         RealEtcd.mustBeInstalled();
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         MemoryContent content = MemoryContent.lively(9, 500, 100);
         SnapshotWriter.write(file, content);
-        SnapshotRestore.into(folder.resolve("state"), file, SnapshotRestore.REVISION_JUMP);
-        Path again = folder.resolve("again.db");
+        SnapshotRestore.into(directory.resolve("state"), file, SnapshotRestore.REVISION_JUMP);
+        Path again = directory.resolve("again.db");
         long revision;
         try (EmbeddedStore store = open()) {
             revision = store.revision().value();
@@ -102,9 +102,9 @@ class RestoreTest {
         }
 
         RealEtcd.Ran ran = RealEtcd.etcdctl(
-                "snapshot", "restore", again.toString(), "--data-dir=" + folder.resolve("data"), "--name=default");
+                "snapshot", "restore", again.toString(), "--data-dir=" + directory.resolve("data"), "--name=default");
         assertThat(ran.code()).as("%s", ran).isZero();
-        try (RealEtcd etcd = RealEtcd.start(folder)) {
+        try (RealEtcd etcd = RealEtcd.start(directory)) {
             assertThat(etcd.all(0)).isEqualTo(content.alive);
             etcd.put("after", Bytes.utf8("1"), 0);
             assertThat(etcd.all(0).get(Key.of("after")).modified().value()).isEqualTo(revision + 1);
@@ -113,13 +113,13 @@ class RestoreTest {
 
     @Test
     void damagedFileIsRejected() throws Exception {
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, MemoryContent.lively(8, 100, 300));
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 4;
         Files.write(file, bytes);
 
-        assertThatThrownBy(() -> SnapshotRestore.into(folder.resolve("state"), file, 0))
+        assertThatThrownBy(() -> SnapshotRestore.into(directory.resolve("state"), file, 0))
                 .isInstanceOf(SnapshotDamaged.class);
     }
 
@@ -136,6 +136,6 @@ class RestoreTest {
 
     private EmbeddedStore open() {
         return EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), InstantSource.system());
+                EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), InstantSource.system());
     }
 }

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotFileTest {
     private static final int MUTATIONS = 2000;
     /** A few times the file's own size, for the pages, records and complaints of one reading. */
-    private static final long MOST_ALLOCATED = 16L << 20;
+    private static final long MAX_ALLOCATED = 16L << 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void metadataRoundTrips() {
@@ -38,7 +38,7 @@ class SnapshotFileTest {
                 Optional.of(Bytes.utf8("{\"voters\":[1]}")));
         MemoryContent content = new MemoryContent();
         content.facts(facts);
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, content);
 
         try (SnapshotFile snapshot = SnapshotFile.open(file)) {
@@ -48,7 +48,7 @@ class SnapshotFileTest {
 
     @Test
     void onlyItsOwnerMayReadASnapshot() throws Exception {
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, new MemoryContent());
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -57,7 +57,7 @@ class SnapshotFileTest {
 
     @Test
     void aWriteThatFailsLeavesTheOldSnapshotAndNothingElse() throws Exception {
-        Path file = folder.resolve("a.db");
+        Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, new MemoryContent());
         byte[] before = Files.readAllBytes(file);
 
@@ -67,14 +67,14 @@ class SnapshotFileTest {
                 .hasMessage("the store is closed");
 
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             assertThat(files).containsExactly(file);
         }
     }
 
     @Test
     void aMissingSnapshotIsInaccessibleAndNotDamaged() {
-        assertThatThrownBy(() -> SnapshotFile.open(folder.resolve("none")))
+        assertThatThrownBy(() -> SnapshotFile.open(directory.resolve("none")))
                 .isInstanceOf(SnapshotInaccessible.class)
                 .hasMessageContaining("none");
     }
@@ -84,7 +84,7 @@ class SnapshotFileTest {
         byte[] whole = sample();
         SplittableRandom random = new SplittableRandom(11);
         for (int i = 0; i < MUTATIONS; i++) {
-            Path file = folder.resolve("mutant.db");
+            Path file = directory.resolve("mutant.db");
             Files.write(file, mutated(whole, random));
 
             assertThatThrownBy(() -> SnapshotFile.open(file).close())
@@ -97,9 +97,9 @@ class SnapshotFileTest {
     void withoutATrailerDamageIsNothingWorseThanDamage() throws Exception {
         byte[] whole = sample();
         SplittableRandom random = new SplittableRandom(12);
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < MUTATIONS; i++) {
-            Path file = folder.resolve("mutant.db");
+            Path file = directory.resolve("mutant.db");
             Files.write(file, mutated(whole, random));
             long before = allocated();
             try (SnapshotFile snapshot = SnapshotFile.openUnverified(file)) {
@@ -108,12 +108,12 @@ class SnapshotFileTest {
                         (at, isDeletion, record) -> assertThat(record.key()).isNotNull());
                 snapshot.facts();
             } catch (SnapshotDamaged e) {
-                refused++;
+                rejected++;
                 assertThat(e.fromByte()).isBetween(0L, e.toByte());
             }
-            assertThat(allocated() - before).as("mutation %d", i).isLessThan(MOST_ALLOCATED);
+            assertThat(allocated() - before).as("mutation %d", i).isLessThan(MAX_ALLOCATED);
         }
-        assertThat(refused).isGreaterThan(MUTATIONS / 4);
+        assertThat(rejected).isGreaterThan(MUTATIONS / 4);
     }
 
     private static long allocated() {
@@ -123,7 +123,7 @@ class SnapshotFileTest {
     private byte[] sample() throws Exception {
         MemoryContent content = MemoryContent.lively(5, 600, 300);
         content.put("large", MemoryContent.value(new SplittableRandom(6), 20_000));
-        Path file = folder.resolve("sample.db");
+        Path file = directory.resolve("sample.db");
         SnapshotWriter.write(file, content);
         return Files.readAllBytes(file);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a real etcd restores the snapshot of a running store. */
 class StoreContentTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EmbeddedStore store;
 
@@ -40,7 +40,7 @@ class StoreContentTest {
     void open() {
         RealEtcd.mustBeInstalled();
         store = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("store")), new SingleMemberLog(), InstantSource.system());
+                EngineConfig.in(directory.resolve("store")), new SingleMemberLog(), InstantSource.system());
         store.members().describeSelf("o\"ne", List.of("https://127.0.0.1:2380"), List.of("https://127.0.0.1:2379"));
     }
 
@@ -63,7 +63,7 @@ class StoreContentTest {
         delete("key-8");
         put("key-7", "again", LeaseId.NONE);
 
-        Path file = folder.resolve("ours.db");
+        Path file = directory.resolve("ours.db");
         NavigableMap<Key, KeyValue> then;
         Revision frozen;
         SnapshotStatus status;
@@ -101,7 +101,7 @@ class StoreContentTest {
         for (int i = 0; i < 50; i++) {
             put("key", "value-" + i, LeaseId.NONE);
         }
-        Path file = folder.resolve("ours.db");
+        Path file = directory.resolve("ours.db");
         store.compact(new Revision(40));
         try (StateSnapshot state = store.freeze()) {
             assertThat(state.compacted()).isEqualTo(new Revision(40));
@@ -124,7 +124,7 @@ class StoreContentTest {
         change(new AuthChange.Enable());
         store.upkeep().raise(new Alarm(99, Alarm.Kind.NO_SPACE));
 
-        Path file = folder.resolve("ours.db");
+        Path file = directory.resolve("ours.db");
         try (StateSnapshot state = store.freeze()) {
             SnapshotWriter.write(file, new StoreContent(state));
         }
@@ -145,11 +145,11 @@ class StoreContentTest {
         change(new AuthChange.AddUser(name, AuthChange.Secret.NONE, false));
         change(new AuthChange.GrantRole(name, name));
 
-        Path ours = folder.resolve("ours.db");
+        Path ours = directory.resolve("ours.db");
         try (StateSnapshot state = store.freeze()) {
             SnapshotWriter.write(ours, new StoreContent(state));
         }
-        Path theirs = folder.resolve("theirs.db");
+        Path theirs = directory.resolve("theirs.db");
         try (RealEtcd etcd = restored(ours)) {
             assertThat(etcd.run("role", "list").out()).isEqualTo(name + "\nshort\n");
             assertThat(etcd.run("role", "grant-permission", name, "read", "a").code())
@@ -157,9 +157,9 @@ class StoreContentTest {
             assertThat(etcd.run("user", "get", name).out()).contains("Roles: " + name);
             etcd.save(theirs);
         }
-        SnapshotRestore.into(folder.resolve("again"), theirs, 0);
+        SnapshotRestore.into(directory.resolve("again"), theirs, 0);
         try (EmbeddedStore again = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("again")), new SingleMemberLog(), InstantSource.system())) {
+                EngineConfig.in(directory.resolve("again")), new SingleMemberLog(), InstantSource.system())) {
             assertThat(again.accounts().state().roles()).containsOnlyKeys(name, "short");
             assertThat(again.accounts().state().roles().get(name).permissions()).hasSize(1);
             assertThat(again.accounts().state().users().get(name).roles()).containsExactly(name);
@@ -168,9 +168,9 @@ class StoreContentTest {
 
     private RealEtcd restored(Path file) throws Exception {
         RealEtcd.Ran ran = RealEtcd.etcdctl(
-                "snapshot", "restore", file.toString(), "--data-dir=" + folder.resolve("data"), "--name=default");
+                "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data"), "--name=default");
         assertThat(ran.code()).as("%s", ran).isZero();
-        return RealEtcd.start(folder);
+        return RealEtcd.start(directory);
     }
 
     private void change(AuthChange change) {

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** Runs a database call on a separate thread, so that the caller can continue if it hangs. Single-use. */
 final class BackgroundCall<T> {
-    /** The interval at which a caller checks for an outage once its {@code patience} has passed. */
+    /** The interval at which a caller checks for an outage once its {@code timeout} has passed. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
     private final CompletableFuture<T> answer = new CompletableFuture<>();
@@ -28,12 +28,12 @@ final class BackgroundCall<T> {
     }
 
     /**
-     * After {@code patience}, waits only while the database is reachable.
+     * After {@code timeout}, waits only while the database is reachable.
      *
      * @throws StoreException.NoQuorum if it is unreachable then
      */
-    T await(Duration patience, Supplier<Optional<Instant>> awaySince) {
-        Duration next = patience;
+    T await(Duration timeout, Supplier<Optional<Instant>> awaySince) {
+        Duration next = timeout;
         while (true) {
             try {
                 return answer.get(next.toNanos(), TimeUnit.NANOSECONDS);
@@ -43,8 +43,8 @@ final class BackgroundCall<T> {
                     throw new StoreException.NoQuorum(since, "the database has been unreachable since " + since);
                 });
             } catch (ExecutionException e) {
-                throw e.getCause() instanceof StoreException refused
-                        ? refused
+                throw e.getCause() instanceof StoreException rejected
+                        ? rejected
                         : new IllegalStateException(e.getCause());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

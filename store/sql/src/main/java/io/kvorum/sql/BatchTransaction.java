@@ -103,9 +103,9 @@ final class BatchTransaction {
 
     /** @param fence null if the write does not require leadership */
     Revisioned<OperationResult.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence) throws SQLException {
-        refuseDeposed(fence);
+        rejectDeposed(fence);
         if (txn.puts()) {
-            quota.refuseWhenFull(this);
+            quota.rejectWhenFull(this);
         }
         TxnRun.Done done = new TxnRun(pending, newest, compacted).run(txn);
         for (Row row : done.rows()) {
@@ -122,7 +122,7 @@ final class BatchTransaction {
         return new Revisioned<>(new Revision(newest), done.answer());
     }
 
-    void refuseDeposed(@Nullable Fence fence) throws SQLException {
+    void rejectDeposed(@Nullable Fence fence) throws SQLException {
         if (fence != null) {
             long term = facts.read(Fact.TERM);
             if (term != fence.term()) {
@@ -158,7 +158,7 @@ final class BatchTransaction {
 
     /** Deletes expired keys. */
     int expire(Fence fence, int most) throws SQLException {
-        refuseDeposed(fence);
+        rejectDeposed(fence);
         List<Long> ended = facts.ended(nowMillis, most);
         for (long id : ended) {
             Key key = table().standingAt(id);
@@ -180,7 +180,7 @@ final class BatchTransaction {
      * @return the number deleted so far; all of them if the list no longer applies to this database
      */
     int sweep(Fence fence, CompactedRows rows, int from, int most) throws SQLException {
-        refuseDeposed(fence);
+        rejectDeposed(fence);
         int all = rows.ids().size();
         // the database may have been restored to an older copy since they were found
         if (facts.read(Fact.TERM) != rows.term()
@@ -194,7 +194,7 @@ final class BatchTransaction {
         long began = System.nanoTime();
         int gone = from;
         while (gone < end && (gone == from || System.nanoTime() - began < SWEEP.toNanos())) {
-            int next = Math.min(end, gone + KineTable.MOST_REMOVED_AT_ONCE);
+            int next = Math.min(end, gone + KineTable.MAX_REMOVED_AT_ONCE);
             table.remove(rows.ids().subList(gone, next));
             gone = next;
         }

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeFeed {
     private static final int ROWS_AT_A_TIME = 500;
-    private static final long MOST_BYTES_A_STRETCH = 1 << 20;
+    private static final long MAX_BYTES_A_STRETCH = 1 << 20;
 
     private final Database database;
     private final Watches watches;
-    private final Duration patience;
+    private final Duration timeout;
     private final ReentrantLock lock = new ReentrantLock();
     /** The start of the last complete poll, in nanoseconds. Guarded by the lock. */
     private long lookedAt = System.nanoTime();
@@ -43,7 +43,7 @@ final class ChangeFeed {
 
     ChangeFeed(Database database, SqlSettings settings, long newest, long compacted) {
         this.database = database;
-        this.patience = settings.requestDeadline();
+        this.timeout = settings.requestDeadline();
         this.newest = newest;
         this.compacted = compacted;
         this.watches = new Watches(settings.historyBytes(), newest, new TableHistory());
@@ -124,8 +124,8 @@ final class ChangeFeed {
 
     private void awaitTurn() {
         try {
-            if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new StoreException.TimedOut("polling the database", patience);
+            if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new StoreException.TimedOut("polling the database", timeout);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -181,8 +181,8 @@ final class ChangeFeed {
 
         /** @throws StoreException.Stopped when nothing is served any more */
         @Override
-        public void refuseIfStopped() {
-            database.refuseIfStopped();
+        public void rejectIfStopped() {
+            database.rejectIfStopped();
         }
     }
 
@@ -191,7 +191,7 @@ final class ChangeFeed {
         List<Event> events = new ArrayList<>();
         long bytes = 0;
         long at = behind;
-        while (at < upTo && bytes < MOST_BYTES_A_STRETCH) {
+        while (at < upTo && bytes < MAX_BYTES_A_STRETCH) {
             KineTable.Changes changes = table.changes(at, upTo, ROWS_AT_A_TIME);
             for (Row row : changes.rows()) {
                 if (range.contains(row.key())) {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Waits for the writes of other servers to a shared database and makes the feed read them. Runs on a dedicated thread. */
 final class ChangeTail implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeTail.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Dialect dialect;
     private final ChangeFeed feed;
@@ -40,7 +40,7 @@ final class ChangeTail implements AutoCloseable {
         try {
             while (closed.getCount() > 0) {
                 follow();
-                closed.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                closed.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -56,7 +56,7 @@ final class ChangeTail implements AutoCloseable {
                 if (feed.sawLess()) {
                     doubt();
                 }
-                dialect.awaitChanges(connection, PATIENCE);
+                dialect.awaitChanges(connection, TIMEOUT);
             }
         } catch (SQLException | StoreException e) {
             doubt();

@@ -35,19 +35,19 @@ final class Database implements AutoCloseable {
     }
 
     <T> T read(ReaderPool.Look<T> look) {
-        refuseIfStopped();
+        rejectIfStopped();
         asks();
         try {
             T answer = readers.read(look);
             answered();
             return answer;
         } catch (SQLException e) {
-            throw refusal(e);
+            throw rejection(e);
         }
     }
 
     /** The exception for a request that had no effect. */
-    StoreException refusal(SQLException e) {
+    StoreException rejection(SQLException e) {
         askedAt = null;
         String reason = String.valueOf(e.getMessage());
         return switch (dialect.failure(e)) {
@@ -121,7 +121,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    void refuseIfStopped() {
+    void rejectIfStopped() {
         String reason = stopReason;
         if (reason != null) {
             throw new StoreException.Stopped(reason);

@@ -24,7 +24,7 @@ final class Election implements AutoCloseable {
     /** Another server takes over after this time without a heartbeat. A leader that cannot write steps down earlier. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration EVERY = Duration.ofSeconds(1);
     /** The heartbeat of a leader that has stepped down. */
     private static final long VACANT = -1;
@@ -84,7 +84,7 @@ final class Election implements AutoCloseable {
         }
         long began = nanoTime.getAsLong();
         try {
-            Seen seen = writer.write(turn -> campaign(turn, began), patience(began));
+            Seen seen = writer.write(turn -> campaign(turn, began), timeout(began));
             if (!seen.sign().equals(last)) {
                 last = seen.sign();
                 // others may have seen this server's heartbeat immediately, and another's may have just been written
@@ -101,15 +101,15 @@ final class Election implements AutoCloseable {
                     .log("failed to read or renew the leader lease in the database");
             // the next step would come too late
             if (fence != null
-                    && nanoTime.getAsLong() - lastAt > PATIENCE.minus(EVERY).toNanos()) {
+                    && nanoTime.getAsLong() - lastAt > TIMEOUT.minus(EVERY).toNanos()) {
                 lead(null);
             }
         }
     }
 
     /** A leader that was stalled for longer still checks whether it is the leader. */
-    private Duration patience(long now) {
-        Duration left = fence == null ? PATIENCE : PATIENCE.minusNanos(now - lastAt);
+    private Duration timeout(long now) {
+        Duration left = fence == null ? TIMEOUT : TIMEOUT.minusNanos(now - lastAt);
         return left.compareTo(EVERY) < 0 ? EVERY : left;
     }
 
@@ -139,7 +139,7 @@ final class Election implements AutoCloseable {
     public void close() {
         closing.countDown();
         try {
-            thread.join(PATIENCE);
+            thread.join(TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -149,11 +149,11 @@ final class Election implements AutoCloseable {
             try {
                 writer.write(
                         turn -> {
-                            turn.refuseDeposed(mine);
+                            turn.rejectDeposed(mine);
                             turn.facts().write(Fact.HEARTBEAT, VACANT);
                             return mine;
                         },
-                        PATIENCE);
+                        TIMEOUT);
             } catch (StoreException e) {
                 LOG.atDebug()
                         .addKeyValue("reason", e.getMessage())

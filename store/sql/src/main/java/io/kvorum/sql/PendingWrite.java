@@ -16,16 +16,16 @@ final class PendingWrite<T> {
     private final BatchTransaction.Work<T> work;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
     private @Nullable T result;
-    private @Nullable StoreException refusal;
+    private @Nullable StoreException rejection;
 
     PendingWrite(BatchTransaction.Work<T> work) {
         this.work = work;
     }
 
     /** @throws TimeoutException on timeout; the write is then abandoned, but may already be in progress */
-    T await(Duration patience) throws TimeoutException {
+    T await(Duration timeout) throws TimeoutException {
         try {
-            return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             answer.cancel(false);
             throw e;
@@ -33,7 +33,7 @@ final class PendingWrite<T> {
             Thread.currentThread().interrupt();
             throw new StoreException.OutcomeUnknown("interrupted while waiting");
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof StoreException refused ? refused : new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof StoreException rejected ? rejected : new IllegalStateException(e.getCause());
         }
     }
 
@@ -49,18 +49,18 @@ final class PendingWrite<T> {
 
     void run(BatchTransaction turn) throws SQLException {
         result = null;
-        refusal = null;
+        rejection = null;
         try {
             result = work.in(turn);
         } catch (StoreException e) {
-            refusal = e;
+            rejection = e;
         }
     }
 
     /** Completes the write with the result of {@link #run}, once it is durable. */
     void tell() {
-        if (refusal != null) {
-            answer.completeExceptionally(refusal);
+        if (rejection != null) {
+            answer.completeExceptionally(rejection);
         } else {
             answer.complete(result);
         }

@@ -20,22 +20,22 @@ final class Quota {
 
     private final long quotaBytes;
     /** An upper bound from the writes since the last size query, so that few transactions need that query. */
-    private long mostUsedBytes = Long.MAX_VALUE;
+    private long maxUsedBytes = Long.MAX_VALUE;
 
     Quota(long quotaBytes) {
         this.quotaBytes = quotaBytes;
     }
 
     /** @throws StoreException.Full if no key may be written; the transaction then raises the alarm */
-    void refuseWhenFull(BatchTransaction turn) throws SQLException {
+    void rejectWhenFull(BatchTransaction turn) throws SQLException {
         if (quotaBytes == SqlSettings.NO_QUOTA) {
             return;
         }
-        if (mostUsedBytes >= quotaBytes) {
+        if (maxUsedBytes >= quotaBytes) {
             KineTable table = turn.table();
-            mostUsedBytes = table.dialect().usedBytes(table.connection());
+            maxUsedBytes = table.dialect().usedBytes(table.connection());
         }
-        boolean isFull = mostUsedBytes >= quotaBytes;
+        boolean isFull = maxUsedBytes >= quotaBytes;
         boolean isAlarmOn = turn.facts().read(Fact.NO_SPACE) != 0;
         if (isFull && !isAlarmOn) {
             turn.facts().write(Fact.NO_SPACE, 1);
@@ -44,7 +44,7 @@ final class Quota {
                     .log("database space exceeded; delete unneeded objects, and disarm the alarm ten minutes later");
         }
         if (isFull || isAlarmOn) {
-            throw new StoreException.Full(Math.max(mostUsedBytes, quotaBytes), quotaBytes);
+            throw new StoreException.Full(Math.max(maxUsedBytes, quotaBytes), quotaBytes);
         }
     }
 
@@ -54,7 +54,7 @@ final class Quota {
         }
         for (Row row : rows) {
             long bytes = ROW_BYTES + 2L * (row.value().length() + row.oldBytes());
-            mostUsedBytes = Math.max(mostUsedBytes, mostUsedBytes + bytes);
+            maxUsedBytes = Math.max(maxUsedBytes, maxUsedBytes + bytes);
         }
     }
 }

@@ -88,10 +88,10 @@ final class RecentEvents {
     /**
      * The events in a range, in whole transactions.
      *
-     * @param mostBytes after this many bytes, reading stops at the end of the current transaction
+     * @param maxBytes after this many bytes, reading stops at the end of the current transaction
      * @return empty if {@code from} is no longer in memory
      */
-    Optional<Stretch> from(long from, KeyRange range, long mostBytes) {
+    Optional<Stretch> from(long from, KeyRange range, long maxBytes) {
         if (from < first) {
             return Optional.empty();
         }
@@ -104,7 +104,7 @@ final class RecentEvents {
                 events.add(entry.event());
                 taken += entry.bytes();
             }
-            if (taken >= mostBytes && entry.endsTransaction()) {
+            if (taken >= maxBytes && entry.endsTransaction()) {
                 revision++;
                 break;
             }

@@ -157,8 +157,8 @@ public final class SqlStore implements Store {
     }
 
     /** @throws StoreException.Stopped if the store serves nothing until a restart; not thrown during an outage of the database */
-    public void refuseIfStopped() {
-        database.refuseIfStopped();
+    public void rejectIfStopped() {
+        database.rejectIfStopped();
     }
 
     /** The newest change that a client can have seen through this server; empty before the first. */
@@ -203,21 +203,21 @@ public final class SqlStore implements Store {
         while (true) {
             Revision now = new Revision(feed.newest());
             Revision at = asked.equals(Revision.ZERO) ? now : asked;
-            database.refuseIfStopped();
+            database.rejectIfStopped();
             if (now.isBefore(at)) {
                 throw new StoreException.FutureRevision(at, now);
             }
-            refuseCompacted(asked);
+            rejectCompacted(asked);
             // rows up to a revision never change, so that several statements see one state until it is compacted
             T result = feed.readHistory(table -> query.at(table, at.value()));
-            refuseCompacted(asked);
+            rejectCompacted(asked);
             if (at.value() >= feed.compacted()) {
                 return new Read<>(now, result);
             }
         }
     }
 
-    private void refuseCompacted(Revision asked) {
+    private void rejectCompacted(Revision asked) {
         long compacted = feed.compacted();
         if (!asked.equals(Revision.ZERO) && asked.value() < compacted) {
             throw new StoreException.Compacted(new Revision(compacted));
@@ -226,7 +226,7 @@ public final class SqlStore implements Store {
 
     @Override
     public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
-        database.refuseIfStopped();
+        database.rejectIfStopped();
         long bytes = TxnSize.bytes(txn);
         if (bytes > settings.maxRequestBytes()) {
             throw new StoreException.TooLarge(bytes, settings.maxRequestBytes());
@@ -236,20 +236,20 @@ public final class SqlStore implements Store {
 
     @Override
     public void compact(Revision revision) {
-        database.refuseIfStopped();
+        database.rejectIfStopped();
         writer.write(turn -> turn.compact(revision));
     }
 
     @Override
     public WatchStream watch(WatchRequest request) {
-        database.refuseIfStopped();
-        refuseCompacted(request.start());
+        database.rejectIfStopped();
+        rejectCompacted(request.start());
         return feed.watches().open(request);
     }
 
     @Override
     public Revision readBarrier() {
-        database.refuseIfStopped();
+        database.rejectIfStopped();
         if (dialect.isShared()) {
             feed.lookForNews();
         }
@@ -257,9 +257,9 @@ public final class SqlStore implements Store {
     }
 
     @Override
-    public Revision readBarrier(Duration patience) {
+    public Revision readBarrier(Duration timeout) {
         return dialect.isShared()
-                ? new BackgroundCall<>(this::readBarrier).await(patience, database::awaySince)
+                ? new BackgroundCall<>(this::readBarrier).await(timeout, database::awaySince)
                 : readBarrier();
     }
 

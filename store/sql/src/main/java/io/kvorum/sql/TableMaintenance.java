@@ -83,7 +83,7 @@ final class TableMaintenance implements AutoCloseable {
 
     private void timeForeignRows(Fence fence) {
         writer.write(turn -> {
-            turn.refuseDeposed(fence);
+            turn.rejectDeposed(fence);
             long timed = turn.facts().read(Fact.TIMED);
             if (timed < turn.newest()) {
                 turn.facts().timeForeignRows(timed, turn.newest(), turn.nowMillis());

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * changes in its range. Never waits for a watcher.
  */
 final class Watches {
-    private static final long MOST_BYTES_A_BATCH = 1 << 20;
+    private static final long MAX_BYTES_A_BATCH = 1 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Watch> watches = new LinkedHashSet<>();
@@ -44,7 +44,7 @@ final class Watches {
         long compacted();
 
         /** @throws StoreException.Stopped when nothing is served any more */
-        void refuseIfStopped();
+        void rejectIfStopped();
     }
 
     /** Called in the order of revisions, once readers see them. */
@@ -135,8 +135,8 @@ final class Watches {
         }
 
         @Override
-        public Optional<WatchBatch> next(Duration patience) throws InterruptedException {
-            long deadline = System.nanoTime() + patience.toNanos();
+        public Optional<WatchBatch> next(Duration timeout) throws InterruptedException {
+            long deadline = System.nanoTime() + timeout.toNanos();
             while (true) {
                 Found found = await(deadline);
                 if (!found.isBehind()) {
@@ -164,20 +164,20 @@ final class Watches {
         private Found await(long deadline) throws InterruptedException {
             lock.lock();
             try {
-                refuseIfOver();
+                rejectIfOver();
                 while (!hasNews && !owesProgress()) {
                     long left = deadline - System.nanoTime();
                     if (left <= 0) {
                         break;
                     }
                     signal.awaitNanos(left);
-                    refuseIfOver();
+                    rejectIfOver();
                 }
                 if (!hasNews) {
                     return new Found(
                             false, next, newest, reported < newest || owesProgress() ? batch(newest, List.of()) : null);
                 }
-                Optional<RecentEvents.Stretch> stretch = recent.from(next, request.range(), MOST_BYTES_A_BATCH);
+                Optional<RecentEvents.Stretch> stretch = recent.from(next, request.range(), MAX_BYTES_A_BATCH);
                 return stretch.map(read -> new Found(false, next, newest, advance(read)))
                         .orElseGet(() -> new Found(true, next, newest, null));
             } finally {
@@ -185,8 +185,8 @@ final class Watches {
             }
         }
 
-        private void refuseIfOver() {
-            history.refuseIfStopped();
+        private void rejectIfOver() {
+            history.rejectIfStopped();
             if (isClosed) {
                 throw new StoreException.Stopped("the watch is closed");
             }
@@ -198,9 +198,9 @@ final class Watches {
         }
 
         private Optional<WatchBatch> readBehind(long from, long upTo) {
-            refuseCompacted(from);
+            rejectCompacted(from);
             RecentEvents.Stretch read = history.read(request.range(), from - 1, upTo);
-            refuseCompacted(from);
+            rejectCompacted(from);
             lock.lock();
             try {
                 WatchBatch batch = advance(read);
@@ -210,7 +210,7 @@ final class Watches {
             }
         }
 
-        private void refuseCompacted(long from) {
+        private void rejectCompacted(long from) {
             long compacted = history.compacted();
             if (from < compacted) {
                 throw new StoreException.Compacted(new Revision(compacted));

@@ -27,10 +27,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Writer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
-    private static final int MOST_AT_ONCE = 256;
+    private static final int MAX_AT_ONCE = 256;
     private static final int MANY = 16;
     /** The wait for more writes, as a fraction of the last transaction's duration. */
-    private static final int PATIENCE = 8;
+    private static final int TIMEOUT = 8;
 
     private final Dialect dialect;
     private final Database database;
@@ -81,8 +81,8 @@ final class Writer implements AutoCloseable {
         return write(work, deadline);
     }
 
-    /** @param patience the time after which the write is abandoned, unless it has started */
-    <T> T write(BatchTransaction.Work<T> work, Duration patience) {
+    /** @param timeout the time after which the write is abandoned, unless it has started */
+    <T> T write(BatchTransaction.Work<T> work, Duration timeout) {
         PendingWrite<T> waiting = new PendingWrite<>(work);
         if (isClosed) {
             throw closed();
@@ -94,12 +94,12 @@ final class Writer implements AutoCloseable {
             throw closed();
         }
         try {
-            return waiting.await(patience);
+            return waiting.await(timeout);
         } catch (TimeoutException e) {
             if (queue.remove(waiting)) {
                 throw new StoreException.Busy();
             }
-            throw new StoreException.TimedOut("a write", patience);
+            throw new StoreException.TimedOut("a write", timeout);
         }
     }
 
@@ -150,7 +150,7 @@ final class Writer implements AutoCloseable {
         group.add(queue.take());
         int most = share(1 + queue.size() + commits.clients());
         queue.drainTo(group, most - 1);
-        long deadline = System.nanoTime() + lastTookNanos / PATIENCE;
+        long deadline = System.nanoTime() + lastTookNanos / TIMEOUT;
         while (group.size() < Math.min(lastSize, most)) {
             PendingWrite<?> next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (next == null) {
@@ -163,7 +163,7 @@ final class Writer implements AutoCloseable {
 
     /** With many clients, half of them write while the disk syncs the other half. With few, saving a sync is worth more. */
     private int share(int clients) {
-        return clients < MANY || dialect.isShared() ? MOST_AT_ONCE : Math.min(MOST_AT_ONCE, (clients + 1) / 2);
+        return clients < MANY || dialect.isShared() ? MAX_AT_ONCE : Math.min(MAX_AT_ONCE, (clients + 1) / 2);
     }
 
     private void writeTogether(List<PendingWrite<?>> group) {
@@ -174,12 +174,12 @@ final class Writer implements AutoCloseable {
             database.asks();
             write(group, connected());
         } catch (SQLException e) {
-            StoreException refusal = database.refusal(e);
+            StoreException rejection = database.rejection(e);
             Dialect.Failure failure = dialect.failure(e);
             boolean isAway = failure == Dialect.Failure.AWAY;
             rollBack(isAway);
             if (group.size() == 1 || isAway || failure == Dialect.Failure.LOCKED) {
-                tellAll(group, refusal);
+                tellAll(group, rejection);
             } else {
                 // one write may be the cause: retry each separately
                 group.forEach(waiting -> writeTogether(List.of(waiting)));
@@ -259,7 +259,7 @@ final class Writer implements AutoCloseable {
                 // SQLite's driver also starts the next transaction here, and only that may have failed to get the lock
                 case LOCKED, DAMAGED, AWAY, OTHER -> {
                     isUnsure = true;
-                    database.refusal(e);
+                    database.rejection(e);
                     rollBack(true);
                     tellAll(group, new StoreException.OutcomeUnknown(String.valueOf(e.getMessage())));
                     yield false;

@@ -33,7 +33,7 @@ class BatchTransactionTest {
     private static final List<String> KEYS = List.of("a", "b", "c/1", "c/2", "c/3", "d");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<KineTable> opened = new ArrayList<>();
 
@@ -43,7 +43,7 @@ class BatchTransactionTest {
     }
 
     private KineTable open(String name) throws SQLException {
-        SqliteDialect dialect = new SqliteDialect(folder.resolve(name));
+        SqliteDialect dialect = new SqliteDialect(directory.resolve(name));
         SqlStore.open(dialect, SqlSettings.DEFAULT, InstantSource.system()).close();
         Connection connection = dialect.connect();
         KineTable table = new KineTable(connection, dialect);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a server that has not polled the table while another server wrote and compacted. */
 class ChangeFeedTest implements StoreCalls {
     @TempDir
-    Path folder;
+    Path directory;
 
     private SqlStore store;
     private Database database;
@@ -41,7 +41,7 @@ class ChangeFeedTest implements StoreCalls {
 
     @BeforeEach
     void open() {
-        SqliteDialect dialect = new SqliteDialect(folder.resolve("state.db"));
+        SqliteDialect dialect = new SqliteDialect(directory.resolve("state.db"));
         store = SqlStore.open(dialect, SqlSettings.DEFAULT, InstantSource.system());
         database = new Database(dialect, SqlSettings.DEFAULT, InstantSource.system());
     }
@@ -62,7 +62,7 @@ class ChangeFeedTest implements StoreCalls {
 
     private void compactAndSweep(Revision to) {
         store.compact(to);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (store.databaseStatus().compactionLag() > 0) {
             assertThat(System.nanoTime()).as("compacted rows are there").isLessThan(deadline);
             LockSupport.parkNanos(10_000_000);
@@ -78,7 +78,7 @@ class ChangeFeedTest implements StoreCalls {
         compactAndSweep(newest);
 
         try (WatchStream watch = watch(feed, start)) {
-            assertThatThrownBy(() -> watch.next(PATIENCE)).isInstanceOf(StoreException.Compacted.class);
+            assertThatThrownBy(() -> watch.next(TIMEOUT)).isInstanceOf(StoreException.Compacted.class);
         }
     }
 
@@ -106,17 +106,17 @@ class ChangeFeedTest implements StoreCalls {
     void callerWaitingForAHangingPollTimesOut() throws Exception {
         Revision newest = put("k/a", "1");
         SqlSettings impatient = new SqlSettings(1 << 20, Duration.ofMillis(200), 100, 1 << 20, 4);
-        HangingFile file = new HangingFile(folder.resolve("state.db"));
+        HangingFile file = new HangingFile(directory.resolve("state.db"));
         try (Database hanging = new Database(file, impatient, InstantSource.system())) {
             ChangeFeed feed = new ChangeFeed(hanging, impatient, 1, 0);
             Thread first = Thread.ofVirtual().start(feed::lookForNews);
-            assertThat(file.isAsked.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(file.isAsked.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
             assertThatThrownBy(feed::lookForNews).isInstanceOf(StoreException.TimedOut.class);
 
             file.mayAnswer.countDown();
-            assertThat(first.join(PATIENCE)).isTrue();
+            assertThat(first.join(TIMEOUT)).isTrue();
             feed.lookForNews();
             assertThat(feed.newest()).isEqualTo(newest.value());
         }
@@ -135,7 +135,7 @@ class ChangeFeedTest implements StoreCalls {
         public Connection connect() throws SQLException {
             isAsked.countDown();
             try {
-                assertThat(mayAnswer.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(mayAnswer.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
             } catch (InterruptedException e) {
                 throw new SQLException(e);

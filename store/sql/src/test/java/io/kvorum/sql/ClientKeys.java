@@ -15,13 +15,13 @@ import java.time.InstantSource;
 
 /** A CA and the client credentials that it issues. */
 record ClientKeys(CertificateAuthority authority, TlsFiles files) {
-    static ClientKeys in(Path folder) {
+    static ClientKeys in(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             CertificateAuthority authority =
-                    CertificateAuthority.openOrCreate(folder, "ca", "database-test", InstantSource.system());
-            Path ca = Files.writeString(folder.resolve("authority.pem"), Pem.encode(authority.chain()));
-            LeafFiles client = new LeafFiles(folder, "client");
+                    CertificateAuthority.openOrCreate(directory, "ca", "database-test", InstantSource.system());
+            Path ca = Files.writeString(directory.resolve("authority.pem"), Pem.encode(authority.chain()));
+            LeafFiles client = new LeafFiles(directory, "client");
             Identity ignored = client.ensure(authority, LeafProfile.client("kvorum"), Instant.now());
             return new ClientKeys(authority, new TlsFiles(ca, client.certificateFile(), client.keyFile()));
         } catch (IOException e) {

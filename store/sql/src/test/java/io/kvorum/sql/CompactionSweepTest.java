@@ -32,14 +32,14 @@ class CompactionSweepTest {
     private static final int KEPT_CHANGES = 6;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private KineTable table;
     private Fence fence;
 
     @BeforeEach
     void open() throws SQLException {
-        SqliteDialect dialect = new SqliteDialect(folder.resolve("state.db"));
+        SqliteDialect dialect = new SqliteDialect(directory.resolve("state.db"));
         SqlStore.open(dialect, SqlSettings.DEFAULT, InstantSource.system()).close();
         table = new KineTable(dialect.connect(), dialect);
         table.connection().setAutoCommit(false);

@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class DatabaseProcess implements AutoCloseable {
     private static final String USER = "nobody";
 
-    private final Path folder;
+    private final Path directory;
     private final int port;
     private @Nullable Process process;
 
     DatabaseProcess(String name) {
         try {
-            folder = Files.createTempDirectory(name);
-            giveToServer(folder);
+            directory = Files.createTempDirectory(name);
+            giveToServer(directory);
             try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 port = socket.getLocalPort();
             }
@@ -56,9 +56,9 @@ final class DatabaseProcess implements AutoCloseable {
     /** Issues a certificate for the server, and writes the CA certificate next to it. */
     LeafFiles certificate(CertificateAuthority authority) {
         try {
-            LeafFiles files = new LeafFiles(folder, "server");
+            LeafFiles files = new LeafFiles(directory, "server");
             Identity ignored = files.ensure(authority, LeafProfile.peer("server", List.of("127.0.0.1")), Instant.now());
-            giveToServer(Files.writeString(folder.resolve("authority"), Pem.encode(authority.chain())));
+            giveToServer(Files.writeString(directory.resolve("authority"), Pem.encode(authority.chain())));
             giveToServer(files.certificateFile());
             giveToServer(files.keyFile());
             return files;
@@ -71,8 +71,8 @@ final class DatabaseProcess implements AutoCloseable {
         return System.getProperty("user.name").equals("root");
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     int port() {
@@ -116,17 +116,17 @@ final class DatabaseProcess implements AutoCloseable {
         }
         all.addAll(List.of(command));
         ProcessBuilder builder = new ProcessBuilder(all)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
-        builder.environment().put("HOME", folder.toString());
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("log").toFile()));
+        builder.environment().put("HOME", directory.toString());
         return builder;
     }
 
     String log() {
         try {
-            return Files.readString(folder.resolve("log"));
+            return Files.readString(directory.resolve("log"));
         } catch (IOException e) {
             return e.toString();
         }
@@ -173,7 +173,7 @@ final class DatabaseProcess implements AutoCloseable {
     public void close() {
         kill();
         try {
-            Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                     Files.deleteIfExists(file);

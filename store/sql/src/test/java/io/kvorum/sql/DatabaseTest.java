@@ -46,7 +46,7 @@ class DatabaseTest {
     @Test
     void outageErrorMentionsTheDatabaseAndNotMembers() {
         try (var database = new Database(new AbsentDialect(), SqlSettings.DEFAULT, () -> Instant.EPOCH)) {
-            assertThat(database.refusal(new SQLException("connection refused")))
+            assertThat(database.rejection(new SQLException("connection refused")))
                     .isInstanceOf(StoreException.NoQuorum.class)
                     .hasMessage("the database has been unreachable since 1970-01-01T00:00:00Z: connection refused");
         }

@@ -17,7 +17,7 @@ class ElectionTest {
     private static final int SOON_SECONDS = 30;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A SQLite file that is treated as shared with other servers. */
     private static final class SharedFile extends PausedFile {
@@ -33,7 +33,7 @@ class ElectionTest {
 
     @Test
     void aLeaderWhoseDatabaseHangsStepsDownBeforeAnotherServerTakesOver() throws Exception {
-        SharedFile file = new SharedFile(folder.resolve("state.db"));
+        SharedFile file = new SharedFile(directory.resolve("state.db"));
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         try (SqlStore store = SqlStore.open(file, SqlSettings.DEFAULT, InstantSource.system())) {
             store.onLeadership(fence -> heard.add(fence == null ? "follows" : "leads"));

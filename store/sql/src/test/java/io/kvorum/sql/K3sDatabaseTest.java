@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a K3s database can be opened and stays usable by K3s. */
 class K3sDatabaseTest implements StoreCalls {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Datastore.Sqlite datastore;
     private @Nullable Store store;
@@ -52,7 +52,7 @@ class K3sDatabaseTest implements StoreCalls {
 
     @BeforeEach
     void writtenByK3s() throws Exception {
-        datastore = Datastore.defaultIn(folder);
+        datastore = Datastore.defaultIn(directory);
         try (K3sDatabase k3s = K3sDatabase.open(datastore.file())) {
             k3s.row("compact_rev_key", 1, 0, 0, 0, 0, "", null)
                     .row("/registry/health", 1, 0, 0, 0, 0, "{}", null)
@@ -112,7 +112,7 @@ class K3sDatabaseTest implements StoreCalls {
     void k3sContinuesAFewIdsAfterAKilledServer() throws Exception {
         open();
         long newest = put("/registry/pods/a", "a3").value();
-        Datastore.Sqlite left = Datastore.defaultIn(folder.resolve("killed"));
+        Datastore.Sqlite left = Datastore.defaultIn(directory.resolve("killed"));
         Files.createDirectories(left.file().getParent());
         try (K3sDatabase running = K3sDatabase.look(datastore.file())) {
             running.run("VACUUM INTO '" + left.file() + "'");
@@ -122,7 +122,7 @@ class K3sDatabaseTest implements StoreCalls {
         try (K3sDatabase k3s = K3sDatabase.open(left.file())) {
             k3s.row("/registry/pods/d", 1, 0, 0, 0, 0, "d1", null);
             assertThat(Long.parseLong(k3s.texts("SELECT MAX(id) FROM kine").getFirst()))
-                    .isBetween(newest + 1, newest + SqliteSequence.MOST_AHEAD + 1);
+                    .isBetween(newest + 1, newest + SqliteSequence.MAX_AHEAD + 1);
         }
         datastore = left;
         open();
@@ -134,7 +134,7 @@ class K3sDatabaseTest implements StoreCalls {
         open();
         store().close();
         Datastore.Sqlite fromK3s = datastore;
-        datastore = Datastore.defaultIn(folder.resolve("new"));
+        datastore = Datastore.defaultIn(directory.resolve("new"));
         open();
         store().close();
 
@@ -183,7 +183,7 @@ class K3sDatabaseTest implements StoreCalls {
 
     @Test
     void aNewDatabaseHasK3sTableAndOfItsIndexesTheUniqueOne() throws Exception {
-        datastore = Datastore.defaultIn(folder.resolve("new"));
+        datastore = Datastore.defaultIn(directory.resolve("new"));
         open();
         store().close();
 

@@ -46,8 +46,8 @@ final class Kine implements AutoCloseable {
     }
 
     /** A directory that kine may write to. */
-    Path folder() {
-        return process.folder();
+    Path directory() {
+        return process.directory();
     }
 
     /** @param endpoint in K3s's format */
@@ -95,7 +95,7 @@ final class Kine implements AutoCloseable {
 
     private String txn(String script) {
         try {
-            Path input = Files.writeString(folder().resolve("script"), script);
+            Path input = Files.writeString(directory().resolve("script"), script);
             return etcdctl(ProcessBuilder.Redirect.from(input.toFile()), "txn");
         } catch (IOException e) {
             throw new UncheckedIOException(e);

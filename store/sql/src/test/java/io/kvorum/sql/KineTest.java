@@ -39,7 +39,7 @@ class KineTest {
 
     @Test
     void sqlite() throws Exception {
-        Path file = kine.folder().resolve("state.db");
+        Path file = kine.directory().resolve("state.db");
         handOverAndBack(endpoint(file), new Datastore.Sqlite(file, Map.of()));
     }
 
@@ -49,8 +49,8 @@ class KineTest {
 
     @Test
     void sqliteOfAServerThatWasKilled() throws Exception {
-        Path running = kine.folder().resolve("running.db");
-        Path left = kine.folder().resolve("state.db");
+        Path running = kine.directory().resolve("running.db");
+        Path left = kine.directory().resolve("state.db");
         long newest;
         try (SqlStore store = open(new Datastore.Sqlite(running, Map.of()));
                 K3sDatabase file = K3sDatabase.look(running)) {

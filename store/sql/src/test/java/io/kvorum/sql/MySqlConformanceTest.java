@@ -8,7 +8,7 @@ class MySqlConformanceTest extends ServerConformance {
 
     /** etcd's limit, because each operation is a separate statement. */
     @Override
-    int mostOperations() {
+    int maxOperations() {
         return 128;
     }
 }

@@ -27,7 +27,7 @@ final class MySqlServer implements DatabaseServer {
 
     private MySqlServer(Path program) {
         this.program = program;
-        keys = ClientKeys.in(process.folder().resolve("keys"));
+        keys = ClientKeys.in(process.directory().resolve("keys"));
         certificate = process.certificate(keys.authority());
         if (program.equals(MARIADB)) {
             process.run(
@@ -45,7 +45,7 @@ final class MySqlServer implements DatabaseServer {
     }
 
     private String data() {
-        return process.folder().resolve("data").toString();
+        return process.directory().resolve("data").toString();
     }
 
     /** Skips the test if the server is not installed. */
@@ -70,8 +70,8 @@ final class MySqlServer implements DatabaseServer {
                 "--socket=" + socket(),
                 "--ssl-cert=" + certificate.certificateFile(),
                 "--ssl-key=" + certificate.keyFile(),
-                "--ssl-ca=" + process.folder().resolve("authority"),
-                "--pid-file=" + process.folder().resolve("pid"));
+                "--ssl-ca=" + process.directory().resolve("authority"),
+                "--pid-file=" + process.directory().resolve("pid"));
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         MySqlDialect dialect = new MySqlDialect(datastore("root", "mysql"));
         while (true) {
@@ -88,7 +88,7 @@ final class MySqlServer implements DatabaseServer {
     }
 
     Path socket() {
-        return process.folder().resolve("socket");
+        return process.directory().resolve("socket");
     }
 
     @Override

@@ -29,7 +29,7 @@ class MySqlServersTest extends SharedDatabase {
     }
 
     @Test
-    void tlsFilesEnableMutualAuthentication(@TempDir Path folder) throws Exception {
+    void tlsFilesEnableMutualAuthentication(@TempDir Path directory) throws Exception {
         Datastore.MySql plain = (Datastore.MySql) database();
         TlsFiles files = ((MySqlServer) server()).keys().files();
         MySqlDialect dialect = new MySqlDialect(new Datastore.MySql(plain.endpoint(), files));
@@ -40,7 +40,7 @@ class MySqlServersTest extends SharedDatabase {
             assertThat(shown.next()).isTrue();
             assertThat(shown.getString(2)).contains("AES");
         }
-        TlsFiles others = ClientKeys.in(folder).files();
+        TlsFiles others = ClientKeys.in(directory).files();
         assertThatThrownBy(() -> new MySqlDialect(new Datastore.MySql(plain.endpoint(), others)).connect())
                 .isInstanceOf(SQLException.class);
     }

@@ -33,13 +33,13 @@ class PostgresKillTest extends KillConformance {
 
     /** The directory contains only the database's address. */
     @Override
-    protected Store open(Path folder) {
-        return opened(folder);
+    protected Store open(Path directory) {
+        return opened(directory);
     }
 
-    private static Store opened(Path folder) {
+    private static Store opened(Path directory) {
         try {
-            Endpoint endpoint = new Endpoint(Files.readString(folder.resolve("endpoint")));
+            Endpoint endpoint = new Endpoint(Files.readString(directory.resolve("endpoint")));
             return SqlStore.open(
                     new Datastore.PostgreSql(endpoint, new TlsFiles(null, null, null)),
                     SqlSettings.DEFAULT,
@@ -50,9 +50,9 @@ class PostgresKillTest extends KillConformance {
     }
 
     @Override
-    protected void prepare(Path folder) throws IOException {
+    protected void prepare(Path directory) throws IOException {
         Files.writeString(
-                folder.resolve("endpoint"),
+                directory.resolve("endpoint"),
                 Objects.requireNonNull(server).nextDatabase().endpoint().text());
     }
 

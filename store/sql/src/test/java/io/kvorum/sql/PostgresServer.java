@@ -34,7 +34,7 @@ final class PostgresServer implements DatabaseServer {
 
     private PostgresServer(Path programs, @Nullable PostgresServer primary) {
         this.programs = programs;
-        keys = ClientKeys.in(process.folder().resolve("keys"));
+        keys = ClientKeys.in(process.directory().resolve("keys"));
         certificate = process.certificate(keys.authority());
         if (primary == null) {
             run("initdb", "-D", data(), "-U", "postgres", "-A", "trust");
@@ -70,7 +70,7 @@ final class PostgresServer implements DatabaseServer {
     }
 
     private String data() {
-        return process.folder().resolve("data").toString();
+        return process.directory().resolve("data").toString();
     }
 
     /** Skips the test if the server is not installed. */
@@ -108,7 +108,7 @@ final class PostgresServer implements DatabaseServer {
                 "-p",
                 Integer.toString(process.port()),
                 "-k",
-                process.folder().toString(),
+                process.directory().toString(),
                 "-c",
                 "ssl=on",
                 "-c",
@@ -116,7 +116,7 @@ final class PostgresServer implements DatabaseServer {
                 "-c",
                 "ssl_key_file=" + certificate.keyFile(),
                 "-c",
-                "ssl_ca_file=" + process.folder().resolve("authority"));
+                "ssl_ca_file=" + process.directory().resolve("authority"));
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (true) {
             try {

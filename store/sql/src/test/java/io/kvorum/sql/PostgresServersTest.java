@@ -31,7 +31,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void tlsFilesEnableMutualAuthentication(@TempDir Path folder) throws Exception {
+    void tlsFilesEnableMutualAuthentication(@TempDir Path directory) throws Exception {
         Datastore.PostgreSql plain = (Datastore.PostgreSql) database();
         TlsFiles files = ((PostgresServer) server()).keys().files();
         PostgresDialect dialect = new PostgresDialect(new Datastore.PostgreSql(plain.endpoint(), files));
@@ -43,7 +43,7 @@ class PostgresServersTest extends SharedDatabase {
             assertThat(shown.next()).isTrue();
             assertThat(shown.getString(1)).contains("kvorum");
         }
-        TlsFiles others = ClientKeys.in(folder).files();
+        TlsFiles others = ClientKeys.in(directory).files();
         assertThatThrownBy(() -> new PostgresDialect(new Datastore.PostgreSql(plain.endpoint(), others)).connect())
                 .isInstanceOf(SQLException.class);
     }

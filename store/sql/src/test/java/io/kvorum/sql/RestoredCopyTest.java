@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a server that restarts after its database was replaced by an older copy. */
 class RestoredCopyTest implements StoreCalls {
     @TempDir
-    Path folder;
+    Path directory;
 
     private SqlStore store;
 
@@ -31,7 +31,7 @@ class RestoredCopyTest implements StoreCalls {
 
     @BeforeEach
     void open() {
-        store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+        store = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
     }
 
     @AfterEach
@@ -46,10 +46,10 @@ class RestoredCopyTest implements StoreCalls {
 
     @Test
     void revisionsContinueAfterThoseThatClientsHaveSeen() throws Exception {
-        Path file = Datastore.defaultIn(folder).file();
+        Path file = Datastore.defaultIn(directory).file();
         put("a", "kept");
         store.close();
-        Path copy = Files.copy(file, folder.resolve("copy"));
+        Path copy = Files.copy(file, directory.resolve("copy"));
         open();
         Revision lost = put("a", "lost");
         SeenChange seen = store.lastSeen().orElseThrow();

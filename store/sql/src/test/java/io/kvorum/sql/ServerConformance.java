@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the {@link Store} conformance suite on a database server. */
 abstract class ServerConformance extends OnDatabaseServer {
     /** The maximum number of operations in a transaction. */
-    int mostOperations() {
+    int maxOperations() {
         return 3000;
     }
 
@@ -34,7 +34,7 @@ abstract class ServerConformance extends OnDatabaseServer {
                 store.txn(new Operation.Txn(List.of(), List.of(i % 5 == 0 ? delete : put), List.of()));
             }
             store.compact(store.status().revision());
-            long deadline = System.nanoTime() + StoreCalls.PATIENCE.toNanos();
+            long deadline = System.nanoTime() + StoreCalls.TIMEOUT.toNanos();
             while (store.databaseStatus().compactionLag() > 0) {
                 assertThat(System.nanoTime()).as("compacted rows are there").isLessThan(deadline);
                 LockSupport.parkNanos(10_000_000);
@@ -63,8 +63,8 @@ abstract class ServerConformance extends OnDatabaseServer {
         }
 
         @Override
-        protected int mostOperations() {
-            return ServerConformance.this.mostOperations();
+        protected int maxOperations() {
+            return ServerConformance.this.maxOperations();
         }
     }
 }

@@ -270,7 +270,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     /** The outcomes of the writes to one key, each with a unique value. */
-    private record Attempts(Map<String, Revision> acknowledged, Set<String> refused) {}
+    private record Attempts(Map<String, Revision> acknowledged, Set<String> rejected) {}
 
     @Test
     void writeResultsStayCorrectWhenTheDatabaseIsKilled() throws Exception {
@@ -278,7 +278,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
         Store two = open();
         StoreCalls second = () -> two;
         Map<String, Revision> acknowledged = new HashMap<>();
-        Set<String> refused = new HashSet<>();
+        Set<String> rejected = new HashSet<>();
         List<String> seen = new ArrayList<>();
         try (WatchStream watch = second.watch("k", 0);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -299,7 +299,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
             for (Future<Attempts> writer : writers) {
                 Attempts attempts = writer.get(100, TimeUnit.SECONDS);
                 acknowledged.putAll(attempts.acknowledged());
-                refused.addAll(attempts.refused());
+                rejected.addAll(attempts.rejected());
             }
             await("the end", () -> writes(second, "k", "end"));
             while (seen.isEmpty() || !seen.getLast().contains(" k=end")) {
@@ -315,9 +315,9 @@ abstract class SharedDatabase extends OnDatabaseServer {
                         .map(each -> each.getValue() + " " + each.getKey())
                         .toList());
         assertThat(changes.stream().map(change -> change.replaceAll("^\\d+ ", "")))
-                .doesNotContainAnyElementsOf(refused);
-        Store anew = open();
-        StoreCalls third = () -> anew;
+                .doesNotContainAnyElementsOf(rejected);
+        Store again = open();
+        StoreCalls third = () -> again;
         try (WatchStream history = third.watch("k", 2)) {
             assertThat(StoreCalls.take(history, seen.size())).isEqualTo(seen);
         }
@@ -332,7 +332,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
             } catch (StoreException.OutcomeUnknown | StoreException.TimedOut e) {
                 // either may be
             } catch (StoreException e) {
-                attempts.refused().add(name + "=" + n);
+                attempts.rejected().add(name + "=" + n);
                 LockSupport.parkNanos(20_000_000);
             }
         }

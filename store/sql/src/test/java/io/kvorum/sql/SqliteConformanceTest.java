@@ -16,10 +16,10 @@ class SqliteConformanceTest {
     private static final SqlSettings LITTLE_MEMORY = new SqlSettings(3 << 20, Duration.ofSeconds(10), 5000, 1000, 4);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Store open(SqlSettings settings) {
-        return SqlStore.open(Datastore.defaultIn(folder), settings, InstantSource.system());
+        return SqlStore.open(Datastore.defaultIn(directory), settings, InstantSource.system());
     }
 
     @Nested

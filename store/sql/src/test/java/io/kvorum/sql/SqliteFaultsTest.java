@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a full disk or a damaged file gives a clear error and loses no acknowledged write. */
 class SqliteFaultsTest implements StoreCalls {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path file;
     private @Nullable Store store;
@@ -56,7 +56,7 @@ class SqliteFaultsTest implements StoreCalls {
 
     @BeforeEach
     void placeFile() {
-        file = Datastore.defaultIn(folder).file();
+        file = Datastore.defaultIn(directory).file();
     }
 
     /** A disk that limits the number of pages in the file. */
@@ -187,7 +187,7 @@ class SqliteFaultsTest implements StoreCalls {
         Files.createDirectories(library.getParent());
         Files.createFile(library);
 
-        store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+        store = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
 
         assertThat(library).doesNotExist();
     }
@@ -230,8 +230,8 @@ class SqliteFaultsTest implements StoreCalls {
         Files.createDirectories(file.getParent());
         Files.writeString(file, "no database at all ".repeat(1000));
 
-        assertThatThrownBy(
-                        () -> SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system()))
+        assertThatThrownBy(() ->
+                        SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system()))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("restore it from a backup");
         assertThat(Files.readString(file)).startsWith("no database at all");
@@ -239,7 +239,7 @@ class SqliteFaultsTest implements StoreCalls {
 
     @Test
     void aDamagedPageStopsTheStore() throws Exception {
-        store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+        store = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
         for (int i = 100; i < 300; i++) {
             put("k" + i, "x".repeat(2000));
         }
@@ -253,7 +253,7 @@ class SqliteFaultsTest implements StoreCalls {
             }
         }
         assertThatThrownBy(() -> {
-                    store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+                    store = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
                     keys("k");
                 })
                 .hasMessageContaining("damaged");
@@ -261,7 +261,7 @@ class SqliteFaultsTest implements StoreCalls {
 
     @Test
     void fileLogAndDirectoryAreAccessibleOnlyToTheOwner() throws IOException {
-        store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+        store = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
         put("a", "1");
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.getParent())))

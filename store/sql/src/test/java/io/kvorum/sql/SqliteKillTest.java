@@ -8,12 +8,12 @@ import java.time.InstantSource;
 
 class SqliteKillTest extends KillConformance {
     @Override
-    protected Store open(Path folder) {
-        return opened(folder);
+    protected Store open(Path directory) {
+        return opened(directory);
     }
 
-    private static Store opened(Path folder) {
-        return SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+    private static Store opened(Path directory) {
+        return SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
     }
 
     @Override

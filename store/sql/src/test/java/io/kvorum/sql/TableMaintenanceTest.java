@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that keys expire on time, compacted history is deleted, and the file shrinks. */
 class TableMaintenanceTest implements StoreCalls {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final AtomicLong now = new AtomicLong(1_000_000_000_000L);
     private Datastore.Sqlite datastore;
@@ -40,7 +40,7 @@ class TableMaintenanceTest implements StoreCalls {
 
     @BeforeEach
     void openNew() {
-        datastore = Datastore.defaultIn(folder);
+        datastore = Datastore.defaultIn(directory);
         open();
     }
 
@@ -63,9 +63,9 @@ class TableMaintenanceTest implements StoreCalls {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("still waiting after " + PATIENCE).isLessThan(deadline);
+            assertThat(System.nanoTime()).as("still waiting after " + TIMEOUT).isLessThan(deadline);
             LockSupport.parkNanos(10_000_000);
         }
     }

@@ -34,7 +34,7 @@ class WriterTest implements StoreCalls {
     private static final SqlSettings IMPATIENT = new SqlSettings(1 << 20, Duration.ofSeconds(2), 100, 1 << 20, 4);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private PausedFile file;
     private Store store;
@@ -46,7 +46,7 @@ class WriterTest implements StoreCalls {
 
     @BeforeEach
     void open() {
-        file = new PausedFile(folder.resolve("state.db"));
+        file = new PausedFile(directory.resolve("state.db"));
         store = SqlStore.open(file, IMPATIENT, InstantSource.system());
     }
 
@@ -86,7 +86,7 @@ class WriterTest implements StoreCalls {
                     }
                 }));
             }
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (!clients.stream().allMatch(client -> client.getState() == Thread.State.TIMED_WAITING)) {
                 assertThat(System.nanoTime()).as("clients that do not wait").isLessThan(deadline);
                 LockSupport.parkNanos(1_000_000);
@@ -140,7 +140,7 @@ class WriterTest implements StoreCalls {
     @Test
     void clientsThatWriteTogetherShareOneQuestionAndOneInsertion() throws Exception {
         store.close();
-        RecordedFile recorded = new RecordedFile(folder.resolve("recorded.db"));
+        RecordedFile recorded = new RecordedFile(directory.resolve("recorded.db"));
         store = SqlStore.open(recorded, SqlSettings.DEFAULT, InstantSource.system());
         put("k0", "0");
         recorded.ran.clear();
@@ -174,7 +174,7 @@ class WriterTest implements StoreCalls {
     @Test
     void rejectedWriteDoesNotFailTheOthersInItsTransaction() throws Exception {
         store.close();
-        RefusingFile refusing = new RefusingFile(folder.resolve("refusing.db"));
+        RefusingFile refusing = new RefusingFile(directory.resolve("refusing.db"));
         store = SqlStore.open(refusing, SqlSettings.DEFAULT, InstantSource.system());
 
         List<CompletableFuture<Revision>> answers = putTogether(refusing, List.of("k1", "k2", "refused", "k3", "k4"));
@@ -214,7 +214,7 @@ class WriterTest implements StoreCalls {
     @Test
     void writeIsInvisibleUntilDurableWhileOtherWritesProceed() throws Exception {
         store.close();
-        SlowDisk disk = new SlowDisk(folder.resolve("slow.db"));
+        SlowDisk disk = new SlowDisk(directory.resolve("slow.db"));
         store = SqlStore.open(disk, SqlSettings.DEFAULT, InstantSource.system());
         Revision before = put("a", "0");
         disk.syncing.acquireUninterruptibly();
@@ -240,7 +240,7 @@ class WriterTest implements StoreCalls {
     @Test
     void afterASyncThatFailedNothingIsServedUntilTheNextStart() {
         store.close();
-        SlowDisk disk = new SlowDisk(folder.resolve("broken.db"));
+        SlowDisk disk = new SlowDisk(directory.resolve("broken.db"));
         store = SqlStore.open(disk, SqlSettings.DEFAULT, InstantSource.system());
         put("a", "0");
         disk.isBroken = true;

@@ -50,7 +50,7 @@ public final class DatabaseServers {
                 .orElseThrow(() -> new IllegalArgumentException("not a SQL database: " + endpoint));
         List<String> lines = new ArrayList<>();
         try (SqlStore store = SqlStore.open(database, SqlSettings.DEFAULT, InstantSource.system())) {
-            refuseCluster(store);
+            rejectCluster(store);
             StorePuts puts = new StorePuts(store, KEYS);
             puts.fill();
             for (int clients : CLIENTS) {
@@ -70,7 +70,7 @@ public final class DatabaseServers {
     }
 
     /** Rejects a database that holds a cluster, whose API servers could not read the benchmark's values. */
-    private static void refuseCluster(SqlStore store) {
+    private static void rejectCluster(SqlStore store) {
         var namespaces = new Operation.Range(KeyRange.prefix(Key.of("/registry/namespaces/")), Revision.ZERO, 1);
         if (!store.range(namespaces, Consistency.LINEARIZABLE).answer().items().isEmpty()) {
             throw new IllegalArgumentException("this database already contains a cluster; specify an empty one");

@@ -35,30 +35,31 @@ public final class Datastores {
     private static final Duration LEAD = Duration.ofSeconds(1);
     private static final Duration LENGTH = Duration.ofSeconds(4);
 
-    private final Path folder;
+    private final Path directory;
     private final boolean isQuick;
 
-    private Datastores(Path folder, boolean isQuick) {
-        this.folder = folder;
+    private Datastores(Path directory, boolean isQuick) {
+        this.directory = directory;
         this.isQuick = isQuick;
     }
 
     public static void main(String[] arguments) throws IOException {
-        Path folder = Files.createTempDirectory("kvorum-datastores");
+        Path directory = Files.createTempDirectory("kvorum-datastores");
         try {
-            String table = new Datastores(folder, List.of(arguments).contains("--quick")).run();
+            String table = new Datastores(directory, List.of(arguments).contains("--quick")).run();
             Path results = Files.createDirectories(Path.of(arguments[0])).resolve("datastores.md");
             Files.writeString(results, table);
             System.out.println(table + "written to " + results);
         } finally {
-            Directories.delete(folder);
+            Directories.delete(directory);
         }
     }
 
     private String run() throws IOException {
         BenchmarkEnvironment surroundings =
                 BenchmarkEnvironment.here(InstantSource.system().instant(), isQuick ? "--quick" : "full");
-        try (SqlStore sqlite = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+        try (SqlStore sqlite =
+                        SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
                 Store etcd = embedded()) {
             return String.join("\n", surroundings.lines())
                     + "\n\n| puts | SQLite | embedded etcd |\n|---|---|---|\n"
@@ -75,7 +76,7 @@ public final class Datastores {
         }
         MemberId self = new MemberId(1);
         JRaftLog log = JRaftLog.open(new JRaftLogConfig(
-                folder.resolve("wal"),
+                directory.resolve("wal"),
                 self,
                 address,
                 address,
@@ -84,7 +85,7 @@ public final class Datastores {
                 JRaftLogConfig.SNAPSHOT_ENTRIES,
                 new PeerSecurity.PlainOnLoopback(),
                 JRaftLogConfig.Limits.DEFAULT));
-        Store store = EmbeddedStore.open(EngineConfig.in(folder.resolve("state")), log, InstantSource.system());
+        Store store = EmbeddedStore.open(EngineConfig.in(directory.resolve("state")), log, InstantSource.system());
         store.readBarrier(Duration.ofSeconds(20));
         return store;
     }

@@ -25,8 +25,8 @@ public final class LastingConnections {
     private static final List<Duration> PAUSES =
             List.of(Duration.ofMillis(50), Duration.ofSeconds(1), Duration.ofSeconds(7));
 
-    private static final int MOST_UPGRADED = 40;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int MAX_UPGRADED = 40;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final String address;
     private final AtomicLong answered = new AtomicLong();
@@ -77,7 +77,7 @@ public final class LastingConnections {
 
     private Socket connect() throws IOException {
         var socket = new Socket(address, 80);
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         socket.setTcpNoDelay(true);
         return socket;
     }
@@ -106,7 +106,7 @@ public final class LastingConnections {
         } catch (SocketTimeoutException nothing) {
             return true;
         } finally {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
         }
     }
 
@@ -141,7 +141,7 @@ public final class LastingConnections {
 
     /** Opens one connection per second, so that many route changes affect a new one. */
     private void upgrade(ExecutorService threads) {
-        for (int i = 0; i < MOST_UPGRADED && isOpen; i++) {
+        for (int i = 0; i < MAX_UPGRADED && isOpen; i++) {
             threads.execute(this::speak);
             pause(Duration.ofSeconds(1));
         }

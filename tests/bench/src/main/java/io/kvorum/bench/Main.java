@@ -43,7 +43,7 @@ public final class Main {
     private static final Path ETCD = Path.of(System.getenv().getOrDefault("ETCD", "/usr/bin/etcd"));
     private static final String KEEP = "--keep";
 
-    private final Path folder;
+    private final Path directory;
     private final Path results;
     private final Path member;
     private final boolean isSecured;
@@ -56,8 +56,8 @@ public final class Main {
 
     private final int runs;
 
-    private Main(Path folder, Path member, Path results, List<String> options) {
-        this.folder = folder;
+    private Main(Path directory, Path member, Path results, List<String> options) {
+        this.directory = directory;
         this.member = member;
         this.results = results;
         this.isSecured = !options.contains("--plain");
@@ -77,10 +77,10 @@ public final class Main {
     }
 
     public static void main(String[] arguments) throws IOException {
-        Path folder = Files.createTempDirectory("kvorum-bench");
+        Path directory = Files.createTempDirectory("kvorum-bench");
         List<String> options = Arrays.stream(arguments).skip(2).toList();
         try {
-            Main main = new Main(folder, Path.of(arguments[0]).toAbsolutePath(), Path.of(arguments[1]), options);
+            Main main = new Main(directory, Path.of(arguments[0]).toAbsolutePath(), Path.of(arguments[1]), options);
             if (options.contains("--train")) {
                 main.train();
             } else {
@@ -88,15 +88,15 @@ public final class Main {
             }
         } finally {
             if (options.contains(KEEP)) {
-                say("kept: " + folder);
+                say("kept: " + directory);
             } else {
-                delete(folder);
+                delete(directory);
             }
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -108,9 +108,9 @@ public final class Main {
             return;
         }
         try {
-            delete(folder);
+            delete(directory);
         } catch (IOException | UncheckedIOException e) {
-            say("left behind: " + folder);
+            say("left behind: " + directory);
         }
     }
 
@@ -159,12 +159,12 @@ public final class Main {
                         start,
                         found.ours(),
                         () -> new Cluster(new SystemUnderTest.Ours(member), CpuQuota.of("kvorum", quota), ours, wires));
-                ours.forEach(seat -> deleteData(seat.folder()));
+                ours.forEach(seat -> deleteData(seat.directory()));
                 fresh(
                         start,
                         found.theirs(),
                         () -> new Cluster(new SystemUnderTest.Etcd(ETCD), CpuQuota.of("etcd", quota), theirs, wires));
-                theirs.forEach(seat -> deleteData(seat.folder()));
+                theirs.forEach(seat -> deleteData(seat.directory()));
             }
         }
         write(
@@ -192,14 +192,14 @@ public final class Main {
             ColdStart.warmUpLoad(cluster, wires);
             Runtime.getRuntime().removeShutdownHook(ending);
         }
-        seats.forEach(seat -> deleteData(seat.folder()));
+        seats.forEach(seat -> deleteData(seat.directory()));
     }
 
-    private static void deleteData(Path folder) {
+    private static void deleteData(Path directory) {
         try {
-            delete(folder);
+            delete(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot empty " + folder, e);
+            throw new UncheckedIOException("cannot empty " + directory, e);
         }
     }
 
@@ -259,7 +259,7 @@ public final class Main {
         if (!isSecured) {
             return Optional.empty();
         }
-        Certificates certificates = new Certificates(folder.resolve("tls"), member);
+        Certificates certificates = new Certificates(directory.resolve("tls"), member);
         clusters.forEach(certificates::equip);
         return Optional.of(certificates.client());
     }
@@ -269,8 +269,8 @@ public final class Main {
                 .mapToObj(i -> new MemberLocation(
                         rival + "-" + i,
                         "127.77." + network + "." + i,
-                        folder.resolve(rival + "-" + i),
-                        folder.resolve("tls"),
+                        directory.resolve(rival + "-" + i),
+                        directory.resolve("tls"),
                         isSecured))
                 .toList();
     }

@@ -87,7 +87,7 @@ final class Coordination {
     private static String failed(Throwable failure) {
         return failure instanceof CompactedException compacted
                 ? "compacted at " + compacted.getCompactedRevision()
-                : Transcript.refusal(failure);
+                : Transcript.rejection(failure);
     }
 
     private static String next(BlockingQueue<String> heard) throws InterruptedException {
@@ -135,7 +135,7 @@ final class Coordination {
 
             @Override
             public void onError(Throwable failure) {
-                observed.add(Transcript.refusal(failure));
+                observed.add(Transcript.rejection(failure));
             }
 
             @Override

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the whole API through jetcd against etcd and Kvorum, and expects the same results. */
 class JetcdCompatibilityTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void oneMemberBehavesLikeEtcd() throws Exception {
@@ -28,8 +28,8 @@ class JetcdCompatibilityTest {
 
     private void compare(int count) throws Exception {
         assumeTrue(Members.areInstalled(), "etcd is not installed, or our member is not built");
-        List<String> theirs = lived(folder.resolve("debian"), count, Members::debian);
-        List<String> ours = lived(folder.resolve("ours"), count, Members::ours);
+        List<String> theirs = lived(directory.resolve("debian"), count, Members::debian);
+        List<String> ours = lived(directory.resolve("ours"), count, Members::ours);
         assertThat(differences(theirs, ours)).isEmpty();
     }
 
@@ -45,10 +45,10 @@ class JetcdCompatibilityTest {
         return differences;
     }
 
-    private static List<String> lived(Path folder, int count, BiFunction<Path, Integer, Members> start)
+    private static List<String> lived(Path directory, int count, BiFunction<Path, Integer, Members> start)
             throws Exception {
         Transcript seen = new Transcript();
-        try (Members members = start.apply(folder, count);
+        try (Members members = start.apply(directory, count);
                 Client client = Client.builder()
                         .endpoints(members.endpoints().toArray(String[]::new))
                         .build()) {

@@ -21,15 +21,15 @@ import java.util.concurrent.TimeUnit;
 final class Members implements AutoCloseable {
     private static final Path ETCD = Path.of("/usr/bin/etcd");
     private static final Path MEMBER = Path.of("../member/target");
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    private final Path folder;
+    private final Path directory;
     private final List<Integer> clientPorts;
     private final List<Integer> peerPorts;
     private final List<Process> processes = new ArrayList<>();
 
-    private Members(Path folder, int count) {
-        this.folder = folder;
+    private Members(Path directory, int count) {
+        this.directory = directory;
         List<Integer> ports = freePorts(2 * count);
         this.clientPorts = ports.subList(0, count);
         this.peerPorts = ports.subList(count, 2 * count);
@@ -39,15 +39,15 @@ final class Members implements AutoCloseable {
         return Files.isExecutable(ETCD) && Files.isReadable(MEMBER.resolve("class-path"));
     }
 
-    static Members debian(Path folder, int count) {
-        return new Members(folder, count).start(List.of(ETCD.toString(), "--log-level=error"));
+    static Members debian(Path directory, int count) {
+        return new Members(directory, count).start(List.of(ETCD.toString(), "--log-level=error"));
     }
 
-    static Members ours(Path folder, int count) {
+    static Members ours(Path directory, int count) {
         try {
             String path = MEMBER.resolve("classes") + ":"
                     + Files.readString(MEMBER.resolve("class-path")).strip();
-            return new Members(folder, count)
+            return new Members(directory, count)
                     .start(List.of(
                             Path.of(System.getProperty("java.home"), "bin/java").toString(),
                             "--enable-native-access=ALL-UNNAMED",
@@ -91,17 +91,17 @@ final class Members implements AutoCloseable {
             // prevent leader changes on a busy host
             command.add("--heartbeat-interval=300");
             command.add("--election-timeout=3000");
-            command.add("--data-dir=" + folder.resolve("m" + i));
+            command.add("--data-dir=" + directory.resolve("m" + i));
             command.add("--listen-client-urls=" + url(clientPorts.get(i)));
             command.add("--advertise-client-urls=" + url(clientPorts.get(i)));
             command.add("--listen-peer-urls=" + url(peerPorts.get(i)));
             command.add("--initial-advertise-peer-urls=" + url(peerPorts.get(i)));
             command.add("--initial-cluster=" + String.join(",", cluster));
             try {
-                Files.createDirectories(folder);
+                Files.createDirectories(directory);
                 processes.add(new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("m" + i + ".log").toFile())
+                        .redirectOutput(directory.resolve("m" + i + ".log").toFile())
                         .start());
             } catch (IOException e) {
                 close();
@@ -122,11 +122,11 @@ final class Members implements AutoCloseable {
             HttpRequest request = HttpRequest.newBuilder(URI.create(url(port) + "/health"))
                     .timeout(Duration.ofSeconds(5))
                     .build();
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (!isHealthy(http, request)) {
                 if (System.nanoTime() > deadline) {
                     close();
-                    throw new AssertionError("no health within " + PATIENCE + "; see " + folder);
+                    throw new AssertionError("no health within " + TIMEOUT + "; see " + directory);
                 }
                 boolean ignored = new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
             }

@@ -35,7 +35,7 @@ final class Transcript {
             note(step, shown.apply(answer));
             return answer;
         } catch (ExecutionException e) {
-            note(step, "refused " + refusal(e));
+            note(step, "refused " + rejection(e));
         } catch (TimeoutException e) {
             note(step, "no answer");
         } catch (InterruptedException e) {
@@ -46,7 +46,7 @@ final class Transcript {
     }
 
     /** The client wraps the server's error in a varying number of exceptions. */
-    static String refusal(Throwable failure) {
+    static String rejection(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null && !isStatus(cause)) {
             cause = cause.getCause();

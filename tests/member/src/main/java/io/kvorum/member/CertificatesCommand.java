@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(name = "certs", description = "Generates certificates for the members of --initial-cluster, and for a client.")
 final class CertificatesCommand implements Callable<Integer> {
     @Option(names = "--dir", required = true, description = "Output directory.")
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @Option(names = "--initial-cluster", split = ",", required = true, description = "NAME=PEER-URL of each member.")
     private List<String> initialCluster = List.of();
@@ -37,16 +37,16 @@ final class CertificatesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CertificateAuthority authority =
-                CertificateAuthority.openOrCreate(folder, "ca", "member-ca", InstantSource.system());
+                CertificateAuthority.openOrCreate(directory, "ca", "member-ca", InstantSource.system());
         Instant now = InstantSource.system().instant();
         InitialCluster cluster = InitialCluster.parse(initialCluster, token);
         for (InitialCluster.Seat seat : cluster.seats()) {
             MemberId id = memberId == null ? cluster.idOf(seat) : new MemberId(Long.parseUnsignedLong(memberId, 16));
             List<String> names =
                     List.of("localhost", "127.0.0.1", seat.address().getHostString(), PeerIdentity.uriOf(id));
-            new LeafFiles(folder, seat.name()).ensure(authority, LeafProfile.peer(seat.name(), names), now);
+            new LeafFiles(directory, seat.name()).ensure(authority, LeafProfile.peer(seat.name(), names), now);
         }
-        new LeafFiles(folder, "client").ensure(authority, LeafProfile.client("root"), now);
+        new LeafFiles(directory, "client").ensure(authority, LeafProfile.client("root"), now);
         return 0;
     }
 }

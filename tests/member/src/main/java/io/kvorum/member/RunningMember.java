@@ -44,10 +44,10 @@ final class RunningMember implements AutoCloseable {
     /** Serves as soon as the log is open; like etcd, it does not wait for a leader. */
     static RunningMember start(MemberFlags flags) {
         DataDirectoryLock lock = DataDirectoryLock.take(flags.dataDir());
-        Path folder = flags.dataDir().resolve("member");
+        Path directory = flags.dataDir().resolve("member");
         var arguments = new EtcdArguments(flags.storeArguments());
-        JRaftLog log = JRaftLog.open(logConfig(flags, arguments, folder.resolve("wal")));
-        EngineConfig config = arguments.engine(folder.resolve("state"));
+        JRaftLog log = JRaftLog.open(logConfig(flags, arguments, directory.resolve("wal")));
+        EngineConfig config = arguments.engine(directory.resolve("state"));
         EmbeddedStore store = EmbeddedStore.open(config, log, InstantSource.system());
         store.clusterVersion().start();
         var server = new EtcdServer(serverConfig(flags), store, new SecureRandom());
@@ -60,11 +60,11 @@ final class RunningMember implements AutoCloseable {
         return new RunningMember(lock, store, server);
     }
 
-    private static JRaftLogConfig logConfig(MemberFlags flags, EtcdArguments arguments, Path folder) {
+    private static JRaftLogConfig logConfig(MemberFlags flags, EtcdArguments arguments, Path directory) {
         InitialCluster cluster = flags.initialCluster();
         List<Member> initial = flags.joinsExistingCluster() ? List.of() : cluster.members();
         return new JRaftLogConfig(
-                folder,
+                directory,
                 identify(flags, cluster),
                 InitialCluster.addressOf(flags.listenPeerUrl()),
                 InitialCluster.addressOf(flags.advertisePeerUrl()),

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** An HTTP proxy to one server that requires a user name and password. Runs on dedicated threads. */
 final class AuthenticatingProxy implements AutoCloseable {
-    private static final String REFUSAL = """
+    private static final String REJECTION = """
             HTTP/1.1 407 Proxy Authentication Required\r
             Proxy-Authenticate: Basic realm="site"\r
             Content-Length: 0\r
@@ -57,7 +57,7 @@ final class AuthenticatingProxy implements AutoCloseable {
                 .orElse("");
         if (!given.replaceFirst("^Basic", "basic").equals(wanted)) {
             wrong.addAndGet(given.isEmpty() ? 0 : 1);
-            say(client, REFUSAL);
+            say(client, REJECTION);
             return;
         }
         passed.incrementAndGet();

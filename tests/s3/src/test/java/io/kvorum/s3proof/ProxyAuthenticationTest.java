@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** S3 through a proxy that requires authentication. */
 class ProxyAuthenticationTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static S3Server server;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = S3Server.start(folder);
+        server = S3Server.start(directory);
     }
 
     @AfterAll
@@ -63,7 +63,7 @@ class ProxyAuthenticationTest {
     }
 
     private static String listed(String proxy) throws IOException, InterruptedException {
-        Path said = folder.resolve("said");
+        Path said = directory.resolve("said");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + Path.of("../../dist/launcher/jvm.options").toRealPath(),

@@ -31,14 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Snapshot operations against a real S3 server. */
 class S3BucketTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static S3Server server;
     private static S3Bucket bucket;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = S3Server.start(folder);
+        server = S3Server.start(directory);
         bucket = new S3Bucket(server.settings());
     }
 
@@ -62,7 +62,7 @@ class S3BucketTest {
         assertThat(uploaded.location()).isEqualTo("s3://backups/edge/site-01/on-demand-h1-1770000000");
         assertThat(bucket.list()).containsExactly(uploaded);
         assertThat(bucket.tokenHash(saved.name())).isEmpty();
-        Path back = folder.resolve("back");
+        Path back = directory.resolve("back");
         bucket.download(saved.name(), back);
         assertThat(back).hasSameBinaryContentAs(saved.file());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(back)))
@@ -77,7 +77,7 @@ class S3BucketTest {
         bucket.upload(saved, done -> last[0] = done);
 
         assertThat(last[0]).isEqualTo(saved.sizeBytes());
-        Path back = folder.resolve("large-back");
+        Path back = directory.resolve("large-back");
         bucket.download(saved.name(), back);
         assertThat(back).hasSameBinaryContentAs(saved.file());
     }
@@ -176,7 +176,7 @@ class S3BucketTest {
         bytes[500] ^= 1;
         Files.write(stored, bytes, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
 
-        Path back = folder.resolve("damaged-back");
+        Path back = directory.resolve("damaged-back");
         assertThatThrownBy(() -> bucket.download(saved.name(), back)).isInstanceOf(SnapshotDamaged.class);
         assertThat(back).doesNotExist();
     }
@@ -198,7 +198,7 @@ class S3BucketTest {
     }
 
     private static SavedSnapshot snapshot(String name, int bytes) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         byte[] content = new byte[bytes];
         new Random(bytes).nextBytes(content);
         Files.write(file, content);

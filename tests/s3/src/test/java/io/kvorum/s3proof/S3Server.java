@@ -23,35 +23,35 @@ final class S3Server implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
 
     private final Process process;
-    private final Path folder;
+    private final Path directory;
     private final int port;
     private final int securePort;
 
-    private S3Server(Process process, Path folder, int port, int securePort) {
+    private S3Server(Process process, Path directory, int port, int securePort) {
         this.process = process;
-        this.folder = folder;
+        this.directory = directory;
         this.port = port;
         this.securePort = securePort;
     }
 
-    static S3Server start(Path folder) throws IOException, InterruptedException {
+    static S3Server start(Path directory) throws IOException, InterruptedException {
         int port = freePort();
         int securePort = freePort();
-        makeCertificate(folder);
-        Files.createDirectories(folder.resolve("data/backups"));
-        Path settings = folder.resolve("s3proxy.conf");
+        makeCertificate(directory);
+        Files.createDirectories(directory.resolve("data/backups"));
+        Path settings = directory.resolve("s3proxy.conf");
         Files.write(
                 settings,
                 List.of(
                         "s3proxy.endpoint=http://127.0.0.1:" + port,
                         "s3proxy.secure-endpoint=https://127.0.0.1:" + securePort,
-                        "s3proxy.keystore-path=" + folder.resolve("keys.p12"),
+                        "s3proxy.keystore-path=" + directory.resolve("keys.p12"),
                         "s3proxy.keystore-password=" + KEYSTORE_PASSWORD,
                         "s3proxy.authorization=aws-v4",
                         "s3proxy.identity=" + KEYS.accessKey(),
                         "s3proxy.credential=" + KEYS.secretKey(),
                         "jclouds.provider=filesystem-nio2",
-                        "jclouds.filesystem.basedir=" + folder.resolve("data")));
+                        "jclouds.filesystem.basedir=" + directory.resolve("data")));
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin/java").toString(),
                         "-Xmx256m",
@@ -63,17 +63,17 @@ final class S3Server implements AutoCloseable {
                         "--properties",
                         settings.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("s3proxy.log").toFile())
+                .redirectOutput(directory.resolve("s3proxy.log").toFile())
                 .start();
-        var server = new S3Server(process, folder, port, securePort);
+        var server = new S3Server(process, directory, port, securePort);
         server.awaitStart();
         return server;
     }
 
     /** Generates a self-signed certificate, and a PEM copy of it. */
-    private static void makeCertificate(Path folder) throws IOException, InterruptedException {
+    private static void makeCertificate(Path directory) throws IOException, InterruptedException {
         List<String> store =
-                List.of("-keystore", folder.resolve("keys.p12").toString(), "-storepass", KEYSTORE_PASSWORD);
+                List.of("-keystore", directory.resolve("keys.p12").toString(), "-storepass", KEYSTORE_PASSWORD);
         keytool(
                 store,
                 "-genkeypair",
@@ -94,7 +94,7 @@ final class S3Server implements AutoCloseable {
                 "-alias",
                 "s3",
                 "-file",
-                certificate(folder).toString());
+                certificate(directory).toString());
     }
 
     private static void keytool(List<String> store, String... arguments) throws IOException, InterruptedException {
@@ -111,12 +111,12 @@ final class S3Server implements AutoCloseable {
         }
     }
 
-    private static Path certificate(Path folder) {
-        return folder.resolve("s3.crt");
+    private static Path certificate(Path directory) {
+        return directory.resolve("s3.crt");
     }
 
     Path certificate() {
-        return certificate(folder);
+        return certificate(directory);
     }
 
     /** Over TLS. */
@@ -144,7 +144,7 @@ final class S3Server implements AutoCloseable {
         while (!answers()) {
             if (System.nanoTime() > end || !process.isAlive()) {
                 throw new AssertionError(
-                        "the S3 server did not start: " + Files.readString(folder.resolve("s3proxy.log")));
+                        "the S3 server did not start: " + Files.readString(directory.resolve("s3proxy.log")));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
@@ -168,7 +168,7 @@ final class S3Server implements AutoCloseable {
 
     /** The directory with the bucket's objects. */
     Path bucket() {
-        return folder.resolve("data/backups");
+        return directory.resolve("data/backups");
     }
 
     S3Settings settings() {

@@ -34,13 +34,13 @@ class UploadKillTest {
     private static final int BYTES = 40 << 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aKilledUploadLeavesACompleteSnapshotAndTheNextUploadDeletesItsParts() throws Exception {
         Path old = file("old", 1 << 20);
         Path fresh = file("fresh", BYTES);
-        try (S3Server server = S3Server.start(folder);
+        try (S3Server server = S3Server.start(directory);
                 var bucket = new S3Bucket(server.settings())) {
             killedUpload(fresh, OF_ANOTHER_NODE, server.port(), 1, 0);
             assertThat(bucket.list()).isEmpty();
@@ -52,7 +52,7 @@ class UploadKillTest {
                 killedUpload(fresh, NAME, server.port(), partsSent, partsSent * 40);
 
                 awaitOneSnapshot(bucket);
-                Path back = folder.resolve("back");
+                Path back = directory.resolve("back");
                 bucket.download(new SnapshotName(NAME), back);
                 Path expected = Files.size(back) == BYTES ? fresh : old;
                 assertThat(back).hasSameBinaryContentAs(expected);
@@ -75,7 +75,7 @@ class UploadKillTest {
     private Path file(String name, int bytes) throws IOException {
         byte[] content = new byte[bytes];
         new Random(1).nextBytes(content);
-        return Files.write(folder.resolve(name), content);
+        return Files.write(directory.resolve(name), content);
     }
 
     /** The unfinished multipart uploads, as listed by the server. */

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * signal; only the simulation thread receives.
  */
 final class CallSignals {
-    private static final long PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
 
     private final LinkedBlockingQueue<Runnable> rings = new LinkedBlockingQueue<>();
 
@@ -23,7 +23,7 @@ final class CallSignals {
     void listenUntil(String what, BooleanSupplier condition) {
         try {
             while (!condition.getAsBoolean()) {
-                Runnable ring = rings.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                Runnable ring = rings.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 Violation.unless(ring != null, "every call ends", "nothing came of: %s", what);
                 if (ring != null) {
                     ring.run();
@@ -37,7 +37,7 @@ final class CallSignals {
 
     /** Handles signals and polls until the condition holds. */
     void lookUntil(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             Violation.unless(System.nanoTime() < deadline, "every call ends", "nothing came of: %s", what);
             Runnable ring = rings.poll();

@@ -3,6 +3,7 @@ package io.kvorum.simulation;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Proposal;
+import io.kvorum.raft.Proposal.Rejection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +55,7 @@ final class Calls {
             call.deliver();
             return;
         }
-        boolean[] isRefused = {false};
+        boolean[] isRejected = {false};
         writes.put(proposal.entry(), call);
         whenProposed.accept(proposal.entry());
         peer.propose(new Proposal() {
@@ -64,13 +65,13 @@ final class Calls {
             }
 
             @Override
-            public void refused(Refusal refusal) {
-                isRefused[0] = true;
-                proposal.refused(refusal);
+            public void rejected(Rejection rejection) {
+                isRejected[0] = true;
+                proposal.rejected(rejection);
                 ended(proposal.entry());
             }
         });
-        if (!isRefused[0]) {
+        if (!isRejected[0]) {
             peer.agenda.in(peer.agenda.between(500_000, 3_000_000), "give up", () -> peer.giveUp(proposal.entry()));
         }
     }
@@ -151,7 +152,7 @@ final class Calls {
     /** Proposes an entry, bypassing the store. The outcome is true once this member has applied it. */
     void raw(Bytes entry, Consumer<Outcome<Boolean>> then) {
         Call<Boolean> call = begin(() -> true, then);
-        boolean[] isRefused = {false};
+        boolean[] isRejected = {false};
         peer.propose(new Proposal() {
             @Override
             public Bytes entry() {
@@ -159,13 +160,13 @@ final class Calls {
             }
 
             @Override
-            public void refused(Refusal refusal) {
-                isRefused[0] = true;
+            public void rejected(Rejection rejection) {
+                isRejected[0] = true;
                 writes.remove(entry);
                 call.abandon();
             }
         });
-        if (!isRefused[0]) {
+        if (!isRejected[0]) {
             writes.put(entry, call);
             peer.agenda.in(peer.agenda.between(500_000, 3_000_000), "give up", () -> peer.giveUp(entry));
         }

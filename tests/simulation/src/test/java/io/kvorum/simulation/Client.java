@@ -128,7 +128,7 @@ final class Client {
     }
 
     /** Returns true if a write with this outcome certainly has no effect, now or later. */
-    static boolean isRefusal(Outcome<?> outcome) {
+    static boolean isRejection(Outcome<?> outcome) {
         return outcome instanceof Outcome.Failed<?> failed
                 && (failed.failure() instanceof StoreException.NoQuorum
                         || failed.failure() instanceof StoreException.Busy
@@ -169,7 +169,7 @@ final class Client {
     private void note(Key key, Register.Input input, Outcome<?> outcome, Register.Output output, long calledAt) {
         if (outcome instanceof Outcome.Answered<?>) {
             ledger.call(key, new Call<>(input, output, calledAt, world.agenda().step()));
-        } else if (!isRefusal(outcome)) {
+        } else if (!isRejection(outcome)) {
             ledger.call(key, Call.unanswered(input, calledAt));
         }
     }
@@ -306,7 +306,7 @@ final class Client {
             Transactions.Input input, Outcome<Revisioned<OperationResult.OfTxn>> outcome, long calledAt) {
         Revisioned<OperationResult.OfTxn> answered = outcome.answer();
         if (answered == null) {
-            if (!isRefusal(outcome)) {
+            if (!isRejection(outcome)) {
                 ledger.call(Call.unanswered(input, calledAt));
             }
             return;
@@ -340,9 +340,9 @@ final class Client {
         long compacted = member.compacted();
         Consumer<Outcome<Revisioned<OperationResult.OfRange>>> judge = outcome -> {
             if (outcome instanceof Outcome.Failed<?> failed
-                    && failed.failure() instanceof StoreException.Compacted refusal) {
+                    && failed.failure() instanceof StoreException.Compacted rejection) {
                 Violation.unless(
-                        at != 0 && at < refusal.compacted().value(), "compaction answers", "%d: %s", at, refusal);
+                        at != 0 && at < rejection.compacted().value(), "compaction answers", "%d: %s", at, rejection);
             }
             Revisioned<OperationResult.OfRange> answered = outcome.answer();
             if (answered != null) {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /** The clients' requests and responses. Not thread-safe. */
 final class ClientHistory {
-    private static final long MOST_STEPS = 400_000;
+    private static final long MAX_STEPS = 400_000;
 
     private final History history;
     private final Map<Key, List<Call<Register.Input, Register.Output>>> registers = new TreeMap<>();
@@ -76,11 +76,11 @@ final class ClientHistory {
     void checkAll() {
         acknowledged.forEach(this::check);
         registers.forEach((key, calls) ->
-                judge(key.toString(), calls, new LinearizabilityChecker<>(new Register(), MOST_STEPS).check(calls)));
+                judge(key.toString(), calls, new LinearizabilityChecker<>(new Register(), MAX_STEPS).check(calls)));
         judge(
                 "transactions",
                 transactions,
-                new LinearizabilityChecker<>(new Transactions(), MOST_STEPS).check(transactions));
+                new LinearizabilityChecker<>(new Transactions(), MAX_STEPS).check(transactions));
     }
 
     private <I, O> void judge(String what, List<Call<I, O>> calls, CheckResult<I, O> finding) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader role of a peer. Not thread-safe. */
 final class Leader {
-    private static final int MOST_ENTRIES_A_MESSAGE = 8;
-    private static final long PATIENCE_MICROS = 400_000;
+    private static final int MAX_ENTRIES_A_MESSAGE = 8;
+    private static final long TIMEOUT_MICROS = 400_000;
 
     private final RaftPeer peer;
     private final SimulatedDiskLog journal;
@@ -76,7 +76,7 @@ final class Leader {
         long now = peer.agenda.nowMicros();
         long heard = 1
                 + journal.membership().voters().stream()
-                        .filter(voter -> voter != peer.self && now - progress(voter).heardAt < PATIENCE_MICROS)
+                        .filter(voter -> voter != peer.self && now - progress(voter).heardAt < TIMEOUT_MICROS)
                         .count();
         if (heard < journal.membership().majority()) {
             peer.stepDown(term, 0, 0);
@@ -141,7 +141,7 @@ final class Leader {
                     new Message.Append(
                             term,
                             new LogPosition(journal.termAt(before), before),
-                            journal.from(its.next, MOST_ENTRIES_A_MESSAGE),
+                            journal.from(its.next, MAX_ENTRIES_A_MESSAGE),
                             peer.commit(),
                             round));
         }

@@ -6,7 +6,7 @@ import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.Proposal;
-import io.kvorum.raft.Proposal.Refusal;
+import io.kvorum.raft.Proposal.Rejection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -104,7 +104,7 @@ final class LeaseTimer {
             }
 
             @Override
-            public void refused(Refusal refusal) {
+            public void rejected(Rejection rejection) {
                 // The next tick retries.
             }
         });

@@ -61,7 +61,7 @@ final class MemberLog implements ReplicatedLog {
     @Override
     public void propose(Proposal proposal) {
         if (isClosed) {
-            proposal.refused(new Proposal.Refusal.Stopped("the log is closed"));
+            proposal.rejected(new Proposal.Rejection.Stopped("the log is closed"));
         } else {
             bell.ring(() -> proposed.add(proposal));
         }

@@ -18,12 +18,12 @@ sealed interface Message {
     /** @param match on success, the last matching index; otherwise the index to retry from */
     record Appended(long term, boolean succeeded, long match, long round) implements Message {}
 
-    record SnapshotSent(long term, LogPosition position, Membership membership, Path folder, long round)
+    record SnapshotSent(long term, LogPosition position, Membership membership, Path directory, long round)
             implements Message {}
 
     record Forward(long term, Bytes payload) implements Message {}
 
-    record ForwardRefused(long term, Bytes payload) implements Message {}
+    record ForwardRejected(long term, Bytes payload) implements Message {}
 
     record BarrierAsked(long term, long number) implements Message {}
 

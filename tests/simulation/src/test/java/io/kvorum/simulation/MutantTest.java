@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the invariants detect each deliberate bug. */
 class MutantTest {
-    private static final int MOST_SEEDS = 40;
+    private static final int MAX_SEEDS = 40;
 
     /** The invariants that may detect each bug. Any other would indicate a bug in the simulation. */
     private static final Map<Mutant, List<String>> RULES = Map.of(
@@ -54,7 +54,7 @@ class MutantTest {
     @EnumSource(value = Mutant.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void aBrokenMemberIsFoundWithinAFewSeeds(Mutant mutant) {
         Optional<String> rule = Optional.empty();
-        for (long seed = 1; seed <= MOST_SEEDS && rule.isEmpty(); seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS && rule.isEmpty(); seed++) {
             rule = brokenRule(seed, mutant);
         }
         assertThat(rule).isPresent();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftPeer {
     private static final long TICK_MICROS = 10_000;
-    private static final long BARRIER_PATIENCE_MICROS = 800_000;
-    private static final int MOST_APPLIED_AT_ONCE = 12;
+    private static final long BARRIER_TIMEOUT_MICROS = 800_000;
+    private static final int MAX_APPLIED_AT_ONCE = 12;
 
     final EventQueue agenda;
     final Network network;
@@ -62,11 +62,11 @@ final class RaftPeer {
 
         void members(Membership membership);
 
-        LogPosition save(Path folder);
+        LogPosition save(Path directory);
 
-        void load(Path folder, LogPosition position);
+        void load(Path directory, LogPosition position);
 
-        Path freshFolder();
+        Path freshDirectory();
     }
 
     RaftPeer(EventQueue agenda, Network network, int self, SimulatedDiskLog journal, Host host) {
@@ -170,10 +170,10 @@ final class RaftPeer {
                 if (leading != null) {
                     leading.propose(forward.payload(), null);
                 } else {
-                    network.send(self, from, new Message.ForwardRefused(journal.term(), forward.payload()));
+                    network.send(self, from, new Message.ForwardRejected(journal.term(), forward.payload()));
                 }
             }
-            case Message.ForwardRefused refused -> refuse(refused.payload(), new Proposal.Refusal.NoLeader());
+            case Message.ForwardRejected rejected -> reject(rejected.payload(), new Proposal.Rejection.NoLeader());
             case Message.BarrierAsked ask -> answerBarrier(from, ask);
             case Message.BarrierPassed passed -> passBarrier(passed.number(), passed.index());
             case Message.TakeOver ignored -> campaign();
@@ -205,7 +205,7 @@ final class RaftPeer {
             if (before != null) {
                 before.stop();
             }
-            refuseAll("leadership changed");
+            rejectAll("leadership changed");
         }
         putElectionOff();
         tell();
@@ -291,7 +291,7 @@ final class RaftPeer {
         follow(from, snapshot.term());
         LogPosition position = snapshot.position();
         if (position.index() > applied) {
-            host.load(snapshot.folder(), position);
+            host.load(snapshot.directory(), position);
             applied = position.index();
             commit = Math.max(commit, applied);
             if (journal.knows(position.index(), position.term())) {
@@ -326,7 +326,7 @@ final class RaftPeer {
     }
 
     private void applySome() {
-        long upTo = Math.min(Math.min(commit, journal.synced()), applied + agenda.between(1, MOST_APPLIED_AT_ONCE));
+        long upTo = Math.min(Math.min(commit, journal.synced()), applied + agenda.between(1, MAX_APPLIED_AT_ONCE));
         List<StateMachine.Committed> batch = new ArrayList<>();
         Membership changed = null;
         for (long index = applied + 1; index <= upTo; index++) {
@@ -349,9 +349,9 @@ final class RaftPeer {
     void propose(Proposal proposal) {
         Leader now = leading;
         if (now == null && leader == 0) {
-            proposal.refused(new Proposal.Refusal.NoLeader());
+            proposal.rejected(new Proposal.Rejection.NoLeader());
         } else if (agenda.chance(0.005)) {
-            proposal.refused(new Proposal.Refusal.Busy());
+            proposal.rejected(new Proposal.Rejection.Busy());
         } else {
             waiting.put(proposal.entry(), proposal);
             if (now != null) {
@@ -364,26 +364,26 @@ final class RaftPeer {
 
     /** Cancels the proposal of a client that has timed out. */
     void giveUp(Bytes payload) {
-        refuse(payload, new Proposal.Refusal.Unknown("it took too long"));
+        reject(payload, new Proposal.Rejection.Unknown("it took too long"));
     }
 
-    private void refuse(Bytes payload, Proposal.Refusal refusal) {
+    private void reject(Bytes payload, Proposal.Rejection rejection) {
         Proposal proposal = waiting.remove(payload);
         if (proposal != null) {
-            proposal.refused(refusal);
+            proposal.rejected(rejection);
         }
     }
 
-    private void refuseAll(String reason) {
+    private void rejectAll(String reason) {
         List<Bytes> payloads = List.copyOf(waiting.keySet());
-        payloads.forEach(payload -> refuse(payload, new Proposal.Refusal.Unknown(reason)));
+        payloads.forEach(payload -> reject(payload, new Proposal.Rejection.Unknown(reason)));
     }
 
     /** @param then receives the index to wait for, or a negative value if no barrier is available */
     void barrier(LongConsumer then) {
         long number = ++lastAsked;
         asked.put(number, then);
-        agenda.in(BARRIER_PATIENCE_MICROS, "barrier late", () -> {
+        agenda.in(BARRIER_TIMEOUT_MICROS, "barrier late", () -> {
             if (!isStopped) {
                 passBarrier(number, -1);
             }
@@ -416,12 +416,12 @@ final class RaftPeer {
 
     /** A copy of the state, so that the earlier log can be truncated. */
     Message.SnapshotSent snapshot(long round) {
-        Path folder = host.freshFolder();
-        LogPosition position = host.save(folder);
+        Path directory = host.freshDirectory();
+        LogPosition position = host.save(directory);
         Violation.unless(
                 position.index() == applied, "a snapshot says how far it goes", "%s, applied %d", position, applied);
         return new Message.SnapshotSent(
-                journal.term(), position, journal.membershipAt(position.index()), folder, round);
+                journal.term(), position, journal.membershipAt(position.index()), directory, round);
     }
 
     void cutLog() {

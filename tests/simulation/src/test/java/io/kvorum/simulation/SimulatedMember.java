@@ -44,7 +44,7 @@ final class SimulatedMember implements RaftPeer.Host {
     final int id;
     final SimulatedDiskLog journal;
     private final SimulationContext world;
-    private final Path folder;
+    private final Path directory;
     private final long historyBytes;
     private @Nullable Running running;
     private long seen = 1;
@@ -52,7 +52,7 @@ final class SimulatedMember implements RaftPeer.Host {
     private long flushed = 1;
 
     private long compacted;
-    private int folders;
+    private int directories;
     private @Nullable Path oldCopy;
     private @Nullable LogPosition lastApplied;
     private int starts;
@@ -69,7 +69,7 @@ final class SimulatedMember implements RaftPeer.Host {
         this.id = id;
         this.world = world;
         this.journal = new SimulatedDiskLog(membership);
-        this.folder = world.scratch().resolve("member-" + id);
+        this.directory = world.scratch().resolve("member-" + id);
         this.historyBytes = world.agenda().chance(0.5) ? world.agenda().between(500, 20_000) : 1 << 20;
     }
 
@@ -148,15 +148,15 @@ final class SimulatedMember implements RaftPeer.Host {
 
     private EngineConfig config() {
         try {
-            Files.createDirectories(folder);
-            Path library = folder.resolve("lib");
+            Files.createDirectories(directory);
+            Path library = directory.resolve("lib");
             if (!Files.exists(library)) {
                 Files.createSymbolicLink(library, world.library());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return EngineConfig.in(folder).withRequestDeadline(REQUEST_DEADLINE).withHistoryBytes(historyBytes);
+        return EngineConfig.in(directory).withRequestDeadline(REQUEST_DEADLINE).withHistoryBytes(historyBytes);
     }
 
     private void observe(long from) {
@@ -204,7 +204,7 @@ final class SimulatedMember implements RaftPeer.Host {
         running().machine().apply(mutated(batch));
         look();
         if (world.mutant() == Mutant.FORGETS_WHAT_IT_APPLIED && world.agenda().chance(0.1)) {
-            Path copy = freshFolder();
+            Path copy = freshDirectory();
             save(copy);
             oldCopy = copy;
         }
@@ -381,9 +381,9 @@ final class SimulatedMember implements RaftPeer.Host {
     }
 
     @Override
-    public Path freshFolder() {
+    public Path freshDirectory() {
         try {
-            return Files.createDirectories(world.scratch().resolve("snapshot-" + id + "-" + ++folders));
+            return Files.createDirectories(world.scratch().resolve("snapshot-" + id + "-" + ++directories));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -391,7 +391,7 @@ final class SimulatedMember implements RaftPeer.Host {
 
     /** A state machine keeps the files that it loads, and here several load the same snapshot. */
     private Path ownCopy(Path snapshot) {
-        Path copy = freshFolder();
+        Path copy = freshDirectory();
         try (Stream<Path> files = Files.list(snapshot)) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));

@@ -181,8 +181,8 @@ final class Simulation {
         }
     }
 
-    private static void delete(Path folder) {
-        try (Stream<Path> found = Files.walk(folder)) {
+    private static void delete(Path directory) {
+        try (Stream<Path> found = Files.walk(directory)) {
             for (Path path : found.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }

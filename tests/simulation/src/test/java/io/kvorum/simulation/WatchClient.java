@@ -107,12 +107,12 @@ final class WatchClient {
             member = to;
             start = to.starts();
         } catch (StoreException.Compacted e) {
-            startAnew(to, e);
+            startAgain(to, e);
         }
     }
 
     /** After a compaction, the client lists all keys and watches from that revision. */
-    private void startAnew(SimulatedMember at, StoreException.Compacted e) {
+    private void startAgain(SimulatedMember at, StoreException.Compacted e) {
         Violation.unless(next < e.compacted().value(), "compaction answers", "%d is rejected with %s", next, e);
         stream = null;
         Revisioned<OperationResult.OfRange> all =
@@ -136,7 +136,7 @@ final class WatchClient {
                 check(batch.get());
             }
         } catch (StoreException.Compacted e) {
-            startAnew(at, e);
+            startAgain(at, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 
 /** Checks the clients' history against the store's guarantees at the end of a round. Not thread-safe. */
 final class HistoryChecker {
-    private static final long MOST_STEPS = 3_000_000;
+    private static final long MAX_STEPS = 3_000_000;
 
     private final OperationLog book;
     private final Violations verdict;
@@ -207,7 +207,7 @@ final class HistoryChecker {
                 .filter(deed -> !deed.isSerializable())
                 .forEach(deed -> groups.computeIfAbsent(deed.group(), _ -> new ArrayList<>())
                         .add(deed));
-        var checker = new LinearizabilityChecker<>(new Transactions(), MOST_STEPS);
+        var checker = new LinearizabilityChecker<>(new Transactions(), MAX_STEPS);
         groups.forEach((group, members) -> {
             switch (checker.check(history(members))) {
                 case CheckResult.Linearizable<Transactions.Input, Transactions.Output> _ -> {}

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
                 + "or the run is interrupted.",
         mixinStandardHelpOptions = true)
 public final class Main implements Callable<Integer> {
-    private static final long MOST_SECONDS_TO_END = 60;
+    private static final long MAX_SECONDS_TO_END = 60;
 
     @Spec
     private CommandSpec spec;
@@ -80,7 +80,7 @@ public final class Main implements Callable<Integer> {
         return new Thread(() -> {
             torturer.interrupt();
             try {
-                boolean ignored = over.await(MOST_SECONDS_TO_END, TimeUnit.SECONDS);
+                boolean ignored = over.await(MAX_SECONDS_TO_END, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -182,19 +182,19 @@ final class Round {
     }
 
     /** Writes all requests and responses of the clients. */
-    void writeEvidence(Path folder) {
+    void writeEvidence(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.write(
-                    folder.resolve(prefix + "-calls.txt"),
+                    directory.resolve(prefix + "-calls.txt"),
                     book.deeds().stream().map(Operation::toString).toList());
             Files.write(
-                    folder.resolve(prefix + "-history.txt"), book.chronicle().lines());
+                    directory.resolve(prefix + "-history.txt"), book.chronicle().lines());
             Files.write(
-                    folder.resolve(prefix + "-leases.txt"),
+                    directory.resolve(prefix + "-leases.txt"),
                     book.leases().stream().map(Object::toString).toList());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot keep the evidence in " + folder, e);
+            throw new UncheckedIOException("cannot keep the evidence in " + directory, e);
         }
     }
 }

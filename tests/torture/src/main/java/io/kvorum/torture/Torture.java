@@ -46,7 +46,7 @@ public final class Torture {
     private final long seed;
     private final FaultPlan plan;
     private final Consumer<String> out;
-    private final Path folder;
+    private final Path directory;
     private final RunStatistics tally = new RunStatistics();
     private final Violations verdict = new Violations();
 
@@ -59,7 +59,7 @@ public final class Torture {
         this.plan = plan;
         this.seed = seed;
         this.out = out;
-        this.folder = Path.of(System.getProperty("java.io.tmpdir"), "kvorum-torture-" + seed);
+        this.directory = Path.of(System.getProperty("java.io.tmpdir"), "kvorum-torture-" + seed);
     }
 
     /** The reason why this host cannot inject network and disk faults; empty if it can. */
@@ -80,8 +80,8 @@ public final class Torture {
 
     List<String> run(Duration length, @Nullable Trial trial) throws InterruptedException {
         Logging.start(false);
-        MemberSlots.delete(folder);
-        createFolder();
+        MemberSlots.delete(directory);
+        createDirectory();
         Optional<String> noFaults = whyNoFaults();
         noFaults.ifPresent(reason -> out.accept("injecting only process faults, no network or disk faults: " + reason));
         if (noFaults.isPresent() && !(plan instanceof FaultPlan.Everything)) {
@@ -90,9 +90,9 @@ public final class Torture {
         // a single catch-up is a benchmark, in which the copy competes with the log for the real disk
         boolean hasSmallDisks = !(plan instanceof FaultPlan.CatchUp);
         try (Testbed site = noFaults.isEmpty()
-                        ? LabTestbed.up(folder, HOSTS, hasSmallDisks)
-                        : new LoopbackTestbed(folder, HOSTS);
-                MemberSlots rack = new MemberSlots(site, folder, JavaCommand.ofThisCheckout(), MEMBERS, tally)) {
+                        ? LabTestbed.up(directory, HOSTS, hasSmallDisks)
+                        : new LoopbackTestbed(directory, HOSTS);
+                MemberSlots rack = new MemberSlots(site, directory, JavaCommand.ofThisCheckout(), MEMBERS, tally)) {
             var parts = new Parts(site, rack, new Membership(rack, tally), tally, verdict, this::note);
             Thread progress = Thread.ofVirtual().name("progress").start(() -> tellProgress(parts));
             rack.startAll();
@@ -112,16 +112,16 @@ public final class Torture {
         tally.summary().lines().forEach(out);
         verdict.violations().forEach(violation -> out.accept("VIOLATION " + violation));
         if (verdict.isClean()) {
-            MemberSlots.delete(folder);
+            MemberSlots.delete(directory);
         } else {
-            out.accept("seed %d: the evidence is in %s".formatted(seed, folder));
+            out.accept("seed %d: the evidence is in %s".formatted(seed, directory));
         }
         return verdict.violations().stream().map(Violations.Violation::promise).toList();
     }
 
-    private void createFolder() {
+    private void createDirectory() {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -176,14 +176,14 @@ public final class Torture {
 
     private void keepEvidence(Round round) {
         if (!verdict.isClean()) {
-            round.writeEvidence(folder);
+            round.writeEvidence(directory);
         }
     }
 
     private synchronized void note(String line) {
         try {
             Files.writeString(
-                    folder.resolve("diary.txt"),
+                    directory.resolve("diary.txt"),
                     LocalTime.now(java.time.ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + " " + line + "\n",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
@@ -221,7 +221,7 @@ public final class Torture {
             MemberSlot.Sitter sitter = seat.sitter();
             rack.kill(seat);
             if (sitter != null && Files.exists(sitter.data())) {
-                MemberSlots.copy(sitter.data(), folder.resolve("data-" + sitter.name()));
+                MemberSlots.copy(sitter.data(), directory.resolve("data-" + sitter.name()));
             }
         }
     }

@@ -10,7 +10,7 @@ import java.time.Duration;
 /** One aggregated API and the connection to its server. Thread-safe. */
 public final class AggregatedApi implements AutoCloseable {
     /** Timeout for discovery documents, which clients request sequentially. */
-    static final Duration PATIENCE = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final RemoteApi remote;
     private final ExtensionApiServer server;
@@ -44,7 +44,7 @@ public final class AggregatedApi implements AutoCloseable {
     public void answer(Authorized request, Exchange exchange) throws IOException {
         boolean isDiscovery = !request.request().isResourceRequest();
         try {
-            server.pass(exchange, CallerHeaders.of(exchange, request.caller()), isDiscovery ? PATIENCE : null);
+            server.pass(exchange, CallerHeaders.of(exchange, request.caller()), isDiscovery ? TIMEOUT : null);
         } catch (UnreachableService e) {
             throw unavailable(remote.name(), e.reason());
         }

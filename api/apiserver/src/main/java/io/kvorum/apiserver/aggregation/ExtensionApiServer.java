@@ -18,22 +18,22 @@ interface ExtensionApiServer {
     /** A completely read response. */
     record Document(int status, String text) {}
 
-    /** @param patience timeout for the start of the response; null for none */
-    void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException;
+    /** @param timeout timeout for the start of the response; null for none */
+    void pass(Exchange exchange, Headers headers, @Nullable Duration timeout) throws IOException;
 
-    Document get(String path, Headers headers, Duration patience) throws IOException;
+    Document get(String path, Headers headers, Duration timeout) throws IOException;
 
     /** The pods of a Service. */
     static ExtensionApiServer behind(ServiceRelay relay) {
         return new ExtensionApiServer() {
             @Override
-            public void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException {
-                relay.pass(exchange, headers, patience);
+            public void pass(Exchange exchange, Headers headers, @Nullable Duration timeout) throws IOException {
+                relay.pass(exchange, headers, timeout);
             }
 
             @Override
-            public Document get(String path, Headers headers, Duration patience) throws IOException {
-                HttpResponse<byte[]> answer = relay.get(path, headers, patience);
+            public Document get(String path, Headers headers, Duration timeout) throws IOException {
+                HttpResponse<byte[]> answer = relay.get(path, headers, timeout);
                 return new Document(answer.statusCode(), new String(answer.body(), StandardCharsets.UTF_8));
             }
         };
@@ -43,14 +43,14 @@ interface ExtensionApiServer {
     static ExtensionApiServer here(Endpoint endpoint) {
         return new ExtensionApiServer() {
             @Override
-            public void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException {
+            public void pass(Exchange exchange, Headers headers, @Nullable Duration timeout) throws IOException {
                 endpoint.handle(exchange);
             }
 
             @Override
-            public Document get(String path, Headers headers, Duration patience) throws IOException {
+            public Document get(String path, Headers headers, Duration timeout) throws IOException {
                 try (var answer = LocalCall.to(endpoint, List.of())
-                        .withAnswerDeadline(patience)
+                        .withAnswerDeadline(timeout)
                         .send("GET", path, headers, InputStream.nullInputStream())) {
                     return new Document(
                             answer.status(), new String(answer.body().readAllBytes(), StandardCharsets.UTF_8));

@@ -114,7 +114,7 @@ final class RemoteDocuments implements AutoCloseable {
 
     private JsonNode document(String path) throws IOException {
         Headers headers = CallerHeaders.add(new Headers().add("Accept", "application/json"), CallerHeaders.AGGREGATOR);
-        ExtensionApiServer.Document answer = server.get(path, headers, AggregatedApi.PATIENCE);
+        ExtensionApiServer.Document answer = server.get(path, headers, AggregatedApi.TIMEOUT);
         if (answer.status() != 200) {
             throw new IOException("%s returned status %d".formatted(path, answer.status()));
         }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Records requests according to the audit policy. Thread-safe. */
 public final class Audit implements AutoCloseable {
     /** Limit for all request and response bodies being copied. */
-    private static final int MOST_COPIED_BYTES = 32 << 20;
+    private static final int MAX_COPIED_BYTES = 32 << 20;
 
     private final Policy policy;
     private final @Nullable AuditLog log;
     private final InstantSource clock;
-    private final BodyCopies copies = new BodyCopies(MOST_COPIED_BYTES);
+    private final BodyCopies copies = new BodyCopies(MAX_COPIED_BYTES);
 
     private Audit(Policy policy, @Nullable AuditLog log, InstantSource clock) {
         this.policy = policy;

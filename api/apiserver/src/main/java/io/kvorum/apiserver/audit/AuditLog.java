@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 final class AuditLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
     private static final String PLUGIN = "log";
-    private static final int MOST_BYTES = 16 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final int MAX_BYTES = 16 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LAST_WRITES = Duration.ofSeconds(3);
     private static final Duration COMPLAINT_PAUSE = Duration.ofMinutes(1);
 
@@ -46,14 +46,14 @@ final class AuditLog implements AutoCloseable {
 
         Entry(Optional<Event> event) {
             this.event = event;
-            this.bytes = event.map(each -> Math.min(each.size(), MOST_BYTES)).orElse(0);
+            this.bytes = event.map(each -> Math.min(each.size(), MAX_BYTES)).orElse(0);
         }
     }
 
     private final OutputStream target;
     private final Mode mode;
     private final Format format;
-    private final Semaphore room = new Semaphore(MOST_BYTES);
+    private final Semaphore room = new Semaphore(MAX_BYTES);
     /** Bounded by the byte limit. */
     private final LinkedBlockingQueue<Entry> waiting = new LinkedBlockingQueue<>();
 
@@ -87,9 +87,9 @@ final class AuditLog implements AutoCloseable {
         boolean mayWait = mode != Mode.BATCH && !isStalled;
         try {
             if (room.tryAcquire(entry.bytes)
-                    || (mayWait && room.tryAcquire(entry.bytes, PATIENCE.toMillis(), TimeUnit.MILLISECONDS))) {
+                    || (mayWait && room.tryAcquire(entry.bytes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
                 waiting.add(entry);
-                if (mayWait && !entry.done.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (mayWait && !entry.done.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     isStalled = true;
                 }
             } else {

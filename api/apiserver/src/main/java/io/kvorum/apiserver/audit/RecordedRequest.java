@@ -29,9 +29,9 @@ public final class RecordedRequest implements AutoCloseable {
                     "yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     /** The maximum request body size. */
-    private static final int MOST_OBJECT_BYTES = 3 << 20;
+    private static final int MAX_OBJECT_BYTES = 3 << 20;
 
-    private static final int MOST_STATUS_BYTES = 64 << 10;
+    private static final int MAX_STATUS_BYTES = 64 << 10;
     private static final List<String> SCHEMES = List.of("basic", "bearer");
 
     private final Audit audit;
@@ -66,7 +66,7 @@ public final class RecordedRequest implements AutoCloseable {
         if (LongRunning.is(request)) {
             exchange.whenAnswered(() -> record(Stage.RESPONSE_STARTED));
         }
-        answered = audit.copies().begin(MOST_STATUS_BYTES);
+        answered = audit.copies().begin(MAX_STATUS_BYTES);
         exchange.copyAnswer(answered, status -> status >= 400 || request.verb().startsWith("delete"));
     }
 
@@ -80,10 +80,10 @@ public final class RecordedRequest implements AutoCloseable {
         if (LongRunning.is(request) || !recording.level().has(Level.REQUEST)) {
             return;
         }
-        sent = audit.copies().begin(MOST_OBJECT_BYTES);
+        sent = audit.copies().begin(MAX_OBJECT_BYTES);
         exchange.copyBody(sent);
         if (recording.level().has(Level.REQUEST_RESPONSE)) {
-            answered = audit.copies().begin(MOST_OBJECT_BYTES);
+            answered = audit.copies().begin(MAX_OBJECT_BYTES);
             exchange.copyAnswer(answered, status -> true);
         }
     }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RotatedFile extends OutputStream {
     private static final Logger log = LoggerFactory.getLogger(RotatedFile.class);
-    private static final Set<PosixFilePermission> OWN_FOLDER = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> OWN_DIRECTORY = PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> OWN_FILE = PosixFilePermissions.fromString("rw-------");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss.SSS", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -42,12 +42,12 @@ final class RotatedFile extends OutputStream {
     /**
      * Rotation and retention limits.
      *
-     * @param mostBytes maximum size of one file
-     * @param mostKept maximum number of backups; 0 for no limit
+     * @param maxBytes maximum size of one file
+     * @param maxKept maximum number of backups; 0 for no limit
      * @param longest maximum age of a backup; zero for no limit
      * @param isCompressed whether backups are compressed
      */
-    record Bounds(long mostBytes, int mostKept, Duration longest, boolean isCompressed) {}
+    record Bounds(long maxBytes, int maxKept, Duration longest, boolean isCompressed) {}
 
     private record Kept(Path file, Instant at) {}
 
@@ -67,9 +67,9 @@ final class RotatedFile extends OutputStream {
     }
 
     private OutputStream open() throws IOException {
-        Path folder = file.getParent();
-        if (folder != null && !Files.isDirectory(folder)) {
-            Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWN_FOLDER));
+        Path directory = file.getParent();
+        if (directory != null && !Files.isDirectory(directory)) {
+            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWN_DIRECTORY));
         }
         if (!Files.exists(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(OWN_FILE));
@@ -86,7 +86,7 @@ final class RotatedFile extends OutputStream {
     /** Writes lines; they stay together in one file. */
     @Override
     public void write(byte[] lines, int offset, int length) throws IOException {
-        if (size > 0 && size + length > bounds.mostBytes()) {
+        if (size > 0 && size + length > bounds.maxBytes()) {
             setAside();
         }
         if (out == null) {
@@ -143,7 +143,7 @@ final class RotatedFile extends OutputStream {
             List<Kept> kept = kept();
             for (int i = 0; i < kept.size(); i++) {
                 Kept each = kept.get(i);
-                boolean isTooMany = bounds.mostKept() > 0 && i >= bounds.mostKept();
+                boolean isTooMany = bounds.maxKept() > 0 && i >= bounds.maxKept();
                 boolean isTooOld = bounds.longest().isPositive()
                         && each.at().plus(bounds.longest()).isBefore(now);
                 if (isTooMany || isTooOld) {

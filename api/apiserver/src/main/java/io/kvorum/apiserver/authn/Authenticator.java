@@ -61,7 +61,7 @@ public final class Authenticator implements AutoCloseable {
         for (TokenAuthenticator each : tokens) {
             switch (each.check(token, wanted).orElse(null)) {
                 case null -> {}
-                case TokenResult.Refused(String reason) -> reasons.add(reason);
+                case TokenResult.Rejected(String reason) -> reasons.add(reason);
                 case TokenResult.Known(Caller caller, List<String> named) -> {
                     List<String> granted = named.isEmpty()
                             ? wanted.stream()
@@ -75,7 +75,7 @@ public final class Authenticator implements AutoCloseable {
                 }
             }
         }
-        return new TokenResult.Refused(
+        return new TokenResult.Rejected(
                 reasons.isEmpty() ? "the token was not issued by this cluster" : String.join(", ", reasons));
     }
 
@@ -99,9 +99,9 @@ public final class Authenticator implements AutoCloseable {
     private Caller byToken(String token, Exchange exchange) {
         return switch (check(token, List.of())) {
             case TokenResult.Known known -> known.caller();
-            case TokenResult.Refused refused -> {
+            case TokenResult.Rejected rejected -> {
                 log.atDebug()
-                        .addKeyValue("reason", refused.reason())
+                        .addKeyValue("reason", rejected.reason())
                         .addKeyValue("from", exchange.remoteAddress())
                         .log("bearer token rejected");
                 throw ApiException.unauthorized();

@@ -45,15 +45,15 @@ final class BootstrapTokens implements TokenAuthenticator {
                 .filter(secret -> isSame(value(secret, "token-id"), id))
                 .filter(secret -> isSame(value(secret, "token-secret"), parts.group(2)))
                 .map(secret -> caller(id, secret))
-                .orElseGet(() -> new TokenResult.Refused("bootstrap token not found")));
+                .orElseGet(() -> new TokenResult.Rejected("bootstrap token not found")));
     }
 
     private TokenResult caller(String id, ObjectNode secret) {
         if (!value(secret, "usage-bootstrap-authentication").equals("true")) {
-            return new TokenResult.Refused("bootstrap token %s is not enabled for authentication".formatted(id));
+            return new TokenResult.Rejected("bootstrap token %s is not enabled for authentication".formatted(id));
         }
         if (isExpired(value(secret, "expiration"))) {
-            return new TokenResult.Refused("bootstrap token %s has expired".formatted(id));
+            return new TokenResult.Rejected("bootstrap token %s has expired".formatted(id));
         }
         List<String> groups = new ArrayList<>(List.of("system:bootstrappers"));
         Arrays.stream(value(secret, "auth-extra-groups").split(","))
@@ -63,7 +63,7 @@ final class BootstrapTokens implements TokenAuthenticator {
                 .skip(1)
                 .filter(group -> !GROUP.matcher(group).matches())
                 .findFirst()
-                .<TokenResult>map(wrong -> new TokenResult.Refused(
+                .<TokenResult>map(wrong -> new TokenResult.Rejected(
                         "bootstrap token %s has the group \"%s\", which does not match system:bootstrappers:*"
                                 .formatted(id, wrong)))
                 .orElseGet(() ->

@@ -30,8 +30,8 @@ public final class IdentityReviews {
                 ArrayNode audiences = status.putArray("audiences");
                 known.audiences().forEach(audiences::add);
             }
-            case TokenResult.Refused refused ->
-                status.put("error", "[invalid bearer token, " + refused.reason() + "]")
+            case TokenResult.Rejected rejected ->
+                status.put("error", "[invalid bearer token, " + rejected.reason() + "]")
                         .putObject("user");
         }
         return review;

@@ -53,7 +53,7 @@ public final class ServiceAccountAuthenticator implements TokenAuthenticator {
     public Optional<TokenResult> check(String token, List<String> audiences) {
         return switch (tokens.verify(token, audiences)) {
             case Foreign foreign -> Optional.empty();
-            case Invalid invalid -> Optional.of(new TokenResult.Refused(invalid.reason()));
+            case Invalid invalid -> Optional.of(new TokenResult.Rejected(invalid.reason()));
             case Valid valid -> Optional.of(bound(valid.claims(), token, audiences));
         };
     }
@@ -61,7 +61,7 @@ public final class ServiceAccountAuthenticator implements TokenAuthenticator {
     private TokenResult bound(TokenClaims claims, String token, List<String> audiences) {
         Optional<String> broken = brokenBond(claims, token);
         if (broken.isPresent()) {
-            return new TokenResult.Refused(broken.get());
+            return new TokenResult.Rejected(broken.get());
         }
         List<String> granted =
                 audiences.stream().filter(claims.audiences()::contains).toList();

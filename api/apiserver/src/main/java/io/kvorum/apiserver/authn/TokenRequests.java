@@ -26,7 +26,7 @@ public final class TokenRequests {
     public static final long DEFAULT_SECONDS = 3600;
 
     private static final long LEAST_SECONDS = 600;
-    private static final long MOST_SECONDS = 1L << 32;
+    private static final long MAX_SECONDS = 1L << 32;
     /** The default lifetime of projected tokens, by which upstream recognises tokens that old clients may never reload. */
     private static final long POD_SECONDS = 3607;
 
@@ -109,7 +109,7 @@ public final class TokenRequests {
         if (seconds < LEAST_SECONDS) {
             throw invalid(seconds, "may not specify a duration less than 10 minutes");
         }
-        if (seconds > MOST_SECONDS) {
+        if (seconds > MAX_SECONDS) {
             throw invalid(seconds, "may not specify a duration larger than 2^32 seconds");
         }
         return seconds;

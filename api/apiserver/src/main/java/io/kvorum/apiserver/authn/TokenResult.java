@@ -11,5 +11,5 @@ public sealed interface TokenResult {
         }
     }
 
-    record Refused(String reason) implements TokenResult {}
+    record Rejected(String reason) implements TokenResult {}
 }

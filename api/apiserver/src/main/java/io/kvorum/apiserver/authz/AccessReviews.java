@@ -5,7 +5,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Decision.Allowed;
-import io.kvorum.apiserver.authz.Decision.Refused;
+import io.kvorum.apiserver.authz.Decision.Rejected;
 import io.kvorum.apiserver.cluster.Fields;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class AccessReviews {
         ObjectNode status = review.putObject("status");
         String reason = switch (decision) {
             case Allowed allowed -> allowed.reason();
-            case Refused refused -> refused.reason();
+            case Rejected rejected -> rejected.reason();
         };
         status.put("allowed", decision.isAllowed());
         if (!reason.isEmpty()) {

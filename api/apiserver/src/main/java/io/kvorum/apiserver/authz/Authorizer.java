@@ -10,7 +10,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Decision.Allowed;
-import io.kvorum.apiserver.authz.Decision.Refused;
+import io.kvorum.apiserver.authz.Decision.Rejected;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
@@ -66,13 +66,13 @@ public final class Authorizer implements AutoCloseable {
         return switch (decision) {
             case Allowed allowed ->
                 new AuthorizedRequest(authenticated.request(), authenticated.caller(), authenticated.notes());
-            case Refused refused ->
+            case Rejected rejected ->
                 throw forbidden(
                         authenticated.caller(),
                         authenticated.request().resource(),
                         authenticated.request().name(),
                         access,
-                        refused);
+                        rejected);
         };
     }
 
@@ -87,19 +87,19 @@ public final class Authorizer implements AutoCloseable {
                 "authorization.k8s.io/reason",
                 switch (decision) {
                     case Allowed allowed -> allowed.reason();
-                    case Refused refused -> refused.reason();
+                    case Rejected rejected -> rejected.reason();
                 });
     }
 
     /** @throws ApiException 403 */
     public void require(Caller caller, ToResource access) {
-        if (decide(caller, access) instanceof Refused refused) {
+        if (decide(caller, access) instanceof Rejected rejected) {
             throw forbidden(
                     caller,
                     new GroupVersionResource(access.group(), "", access.resource()),
                     access.name(),
                     access,
-                    refused);
+                    rejected);
         }
     }
 
@@ -109,8 +109,8 @@ public final class Authorizer implements AutoCloseable {
         }
         Decision asNode = nodeAuthorizer.decide(caller, access);
         Decision byRbac = asNode.isAllowed() ? asNode : rbac.policy().decide(caller, access);
-        if (byRbac instanceof Refused refused && asNode instanceof Refused nodeRefused) {
-            return new Refused(Stream.of(nodeRefused.reason(), refused.reason())
+        if (byRbac instanceof Rejected rejected && asNode instanceof Rejected nodeRejected) {
+            return new Rejected(Stream.of(nodeRejected.reason(), rejected.reason())
                     .filter(reason -> !reason.isEmpty())
                     .collect(Collectors.joining(", ")));
         }
@@ -162,9 +162,9 @@ public final class Authorizer implements AutoCloseable {
     }
 
     private static ApiException forbidden(
-            Caller caller, @Nullable GroupVersionResource resource, String name, Access access, Refused refused) {
+            Caller caller, @Nullable GroupVersionResource resource, String name, Access access, Rejected rejected) {
         String why = "User \"%s\" cannot %s".formatted(caller.user(), describe(access));
-        String text = refused.reason().isEmpty() ? why : why + ": " + refused.reason();
+        String text = rejected.reason().isEmpty() ? why : why + ": " + rejected.reason();
         return resource == null
                 ? new ApiException(new ApiStatus(403, "Forbidden", "forbidden: " + text, null))
                 : ApiException.forbidden(resource, name, text);

@@ -6,7 +6,7 @@ public sealed interface Decision {
     record Allowed(String reason) implements Decision {}
 
     /** @param reason empty when the only reason is that no rule matches */
-    record Refused(String reason) implements Decision {}
+    record Rejected(String reason) implements Decision {}
 
     default boolean isAllowed() {
         return this instanceof Allowed;

@@ -4,7 +4,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Decision.Allowed;
-import io.kvorum.apiserver.authz.Decision.Refused;
+import io.kvorum.apiserver.authz.Decision.Rejected;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
@@ -38,7 +38,7 @@ final class NodeAuthorizer {
     Decision decide(Caller caller, Access access) {
         Optional<String> node = nodeName(caller);
         if (node.isEmpty()) {
-            return new Refused("");
+            return new Rejected("");
         }
         return switch (access) {
             case ToResource to -> decide(node.get(), to);
@@ -59,7 +59,7 @@ final class NodeAuthorizer {
             case "/persistentvolumes" -> getVolume(node, to);
             case "storage.k8s.io/volumeattachments" -> getAttachment(node, to);
             case "/serviceaccounts" -> to.verb().equals("get") ? getReferenced(node, to) : createToken(node, to);
-            case "resource.k8s.io/resourceslices" -> new Refused("the kubelet does not manage ResourceSlices");
+            case "resource.k8s.io/resourceslices" -> new Rejected("the kubelet does not manage ResourceSlices");
             case "coordination.k8s.io/leases" -> ownLease(node, to);
             case "storage.k8s.io/csinodes" ->
                 own(node, to, "can only access CSINode with the same name as the requesting node");
@@ -68,14 +68,14 @@ final class NodeAuthorizer {
     }
 
     private Decision byRules(Access access) {
-        return rules.stream().anyMatch(rule -> rule.allows(access)) ? ALLOWED : new Refused("");
+        return rules.stream().anyMatch(rule -> rule.allows(access)) ? ALLOWED : new Rejected("");
     }
 
     private Decision readPods(String node, ToResource to) {
         if (!to.verb().equals("get")) {
             return to.node().equals(node)
                     ? byRules(to)
-                    : new Refused("can only list/watch pods with spec.nodeName field selector");
+                    : new Rejected("can only list/watch pods with spec.nodeName field selector");
         }
         // A node may learn that a pod, such as a static pod's mirror, does not exist.
         boolean isOfOther = objects.find(KnownResources.PODS, to.namespace(), to.name())
@@ -89,18 +89,18 @@ final class NodeAuthorizer {
             return byRules(to);
         }
         String what = to.name().isEmpty() ? "all nodes" : "'" + to.name() + "'";
-        return new Refused("node '%s' cannot read %s, only its own Node object".formatted(node, what));
+        return new Rejected("node '%s' cannot read %s, only its own Node object".formatted(node, what));
     }
 
     private Decision readReferenced(String node, ToResource to) {
         if (!READS.contains(to.verb()) || !to.subresource().isEmpty()) {
-            return new Refused("can only read resources of this type");
+            return new Rejected("can only read resources of this type");
         }
         if (to.namespace().isEmpty()) {
-            return new Refused("can only read namespaced object of this type");
+            return new Rejected("can only read namespaced object of this type");
         }
         if (to.name().isEmpty()) {
-            return new Refused("No Object name found");
+            return new Rejected("No Object name found");
         }
         return referenced(node, to);
     }
@@ -108,7 +108,7 @@ final class NodeAuthorizer {
     private Decision getReferenced(String node, ToResource to) {
         return to.verb().equals("get") && to.subresource().isEmpty()
                 ? referenced(node, to)
-                : new Refused("can only get individual resources of this type");
+                : new Rejected("can only get individual resources of this type");
     }
 
     private Decision referenced(String node, ToResource to) {
@@ -134,7 +134,7 @@ final class NodeAuthorizer {
 
     private Decision getVolume(String node, ToResource to) {
         if (!to.verb().equals("get") || !to.subresource().isEmpty()) {
-            return new Refused("can only get individual resources of this type");
+            return new Rejected("can only get individual resources of this type");
         }
         boolean isNeeded = objects.find(KnownResources.VOLUMES, "", to.name())
                 .filter(volume -> needsVolume(node, volume))
@@ -158,14 +158,14 @@ final class NodeAuthorizer {
         if (!to.verb().equals("create")
                 || !to.subresource().equals("token")
                 || to.name().isEmpty()) {
-            return new Refused("can only create tokens for individual service accounts");
+            return new Rejected("can only create tokens for individual service accounts");
         }
         return referenced(node, to);
     }
 
     private static Decision ownLease(String node, ToResource to) {
         if (!to.namespace().equals("kube-node-lease")) {
-            return new Refused("can only access leases in the \"kube-node-lease\" system namespace");
+            return new Rejected("can only access leases in the \"kube-node-lease\" system namespace");
         }
         return own(node, to, "can only access node lease with the same name as the requesting node");
     }
@@ -175,10 +175,10 @@ final class NodeAuthorizer {
         boolean isVerb = List.of("get", "create", "update", "patch", "delete").contains(to.verb());
         boolean isName = to.name().equals(node)
                 || (to.verb().equals("create") && to.name().isEmpty());
-        return isVerb && isName ? ALLOWED : new Refused(otherwise);
+        return isVerb && isName ? ALLOWED : new Rejected(otherwise);
     }
 
     private static Decision unrelated(String node) {
-        return new Refused("no relationship found between node '%s' and this object".formatted(node));
+        return new Rejected("no relationship found between node '%s' and this object".formatted(node));
     }
 }

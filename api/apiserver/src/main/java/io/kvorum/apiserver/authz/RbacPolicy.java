@@ -4,7 +4,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Decision.Allowed;
-import io.kvorum.apiserver.authz.Decision.Refused;
+import io.kvorum.apiserver.authz.Decision.Rejected;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -53,7 +53,7 @@ final class RbacPolicy {
                 }
             }
         }
-        return new Refused(missing.isEmpty() ? "" : "RBAC: " + oneOrMore(missing));
+        return new Rejected(missing.isEmpty() ? "" : "RBAC: " + oneOrMore(missing));
     }
 
     /** Everything the caller may do in a namespace (or, when empty, in the cluster as a whole). */

@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Implements {@link ClusterObjects} on the registry, with one virtual thread per watched kind. Thread-safe. */
 public final class RegistryObjects implements ClusterObjects {
     private static final Logger log = LoggerFactory.getLogger(RegistryObjects.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Registry registry;
@@ -115,7 +115,7 @@ public final class RegistryObjects implements ClusterObjects {
                     watch.initialEvents(), event -> listener.outline(registry.tree(type, event.object()))));
             isSynced = true;
             while (closed.getCount() > 0) {
-                watch.next(PATIENCE).forEach(this::tell);
+                watch.next(TIMEOUT).forEach(this::tell);
             }
         }
 

@@ -145,8 +145,10 @@ record FlowSchema(
         }
 
         private static boolean covers(String url, String path) {
-            String folder = url.endsWith(ANY) ? url.substring(0, url.length() - 1) : url;
-            return url.equals(ANY) || url.equals(path) || path.startsWith(folder.endsWith("/") ? folder : folder + "/");
+            String directory = url.endsWith(ANY) ? url.substring(0, url.length() - 1) : url;
+            return url.equals(ANY)
+                    || url.equals(path)
+                    || path.startsWith(directory.endsWith("/") ? directory : directory + "/");
         }
     }
 

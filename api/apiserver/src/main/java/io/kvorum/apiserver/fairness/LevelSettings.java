@@ -13,8 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param shares of the server's seats, relative to the other levels
  * @param lendablePercent of its seats that other levels may borrow
  * @param borrowingPercent of its seats that it may borrow in addition; negative for no limit
- * @param mostWaiting maximum queued requests; 0 for no queue
- * @param mostWaitingPerFlow maximum queued requests of one flow
+ * @param maxWaiting maximum queued requests; 0 for no queue
+ * @param maxWaitingPerFlow maximum queued requests of one flow
  */
 record LevelSettings(
         String name,
@@ -23,8 +23,8 @@ record LevelSettings(
         long shares,
         long lendablePercent,
         long borrowingPercent,
-        int mostWaiting,
-        int mostWaitingPerFlow) {
+        int maxWaiting,
+        int maxWaitingPerFlow) {
     static LevelSettings of(ObjectNode object) {
         JsonNode spec = Tree.at(object, "spec");
         boolean isExempt = Tree.text(spec, "type").equals("Exempt");

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class PriorityAndFairness implements AutoCloseable {
     private final Seats seats;
-    private final Duration patience;
+    private final Duration timeout;
     private final RequestCost cost;
     private final FlowControlReconciler upkeep;
     private final FlowConfigurationWatcher feed;
@@ -34,7 +34,7 @@ public final class PriorityAndFairness implements AutoCloseable {
             InstantSource clock,
             PrometheusRegistry metrics) {
         this.seats = new Seats(places);
-        this.patience = requestTimeout.dividedBy(4);
+        this.timeout = requestTimeout.dividedBy(4);
         this.cost = new RequestCost(registry);
         this.upkeep = new FlowControlReconciler(registry, clock);
         this.feed = new FlowConfigurationWatcher(objects, seats, upkeep::wake);
@@ -97,22 +97,22 @@ public final class PriorityAndFairness implements AutoCloseable {
         Ticket ticket = new Ticket(flow, cost.seats(request, exchange.query(), nominal));
         metrics.waiting(match, 1);
         try {
-            return switch (seats.take(level, ticket, patience)) {
+            return switch (seats.take(level, ticket, timeout)) {
                 case SEATED -> began(request, match, () -> seats.release(level, ticket));
-                case FULL -> throw refused(match, level.mostWaiting() == 0 ? "concurrency-limit" : "queue-full");
-                case TIMED_OUT -> throw refused(match, "time-out");
+                case FULL -> throw rejected(match, level.maxWaiting() == 0 ? "concurrency-limit" : "queue-full");
+                case TIMED_OUT -> throw rejected(match, "time-out");
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw refused(match, "cancelled");
+            throw rejected(match, "cancelled");
         } finally {
             metrics.waiting(match, -1);
         }
     }
 
-    private ApiException refused(FlowConfiguration.Match match, String reason) {
+    private ApiException rejected(FlowConfiguration.Match match, String reason) {
         metrics.rejected(match, reason);
-        return ApiException.tooManyRequests("Too many requests, please try again later.", seats.refuse(match.level()));
+        return ApiException.tooManyRequests("Too many requests, please try again later.", seats.reject(match.level()));
     }
 
     private Place began(RequestInfo request, FlowConfiguration.Match match, Runnable release) {

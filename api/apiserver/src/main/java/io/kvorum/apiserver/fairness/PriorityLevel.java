@@ -59,7 +59,7 @@ final class PriorityLevel {
     }
 
     boolean mayWait(String flow) {
-        return waiting.size() < settings.mostWaiting() && waiting.size(flow) < settings.mostWaitingPerFlow();
+        return waiting.size() < settings.maxWaiting() && waiting.size(flow) < settings.maxWaitingPerFlow();
     }
 
     void begin(Ticket ticket) {
@@ -73,8 +73,8 @@ final class PriorityLevel {
     }
 
     /** Rejects a request and returns its Retry-After in seconds. */
-    int refuse(long now) {
-        return advice.refuse(Math.max(1, nominal), now);
+    int reject(long now) {
+        return advice.reject(Math.max(1, nominal), now);
     }
 
     /** Returns true if a queued request can start. */

@@ -8,7 +8,7 @@ import io.kvorum.registry.Registry;
 final class RequestCost {
     private static final int OBJECTS_PER_SEAT = 100;
     private static final int MOST = 10;
-    private static final double MOST_OF_A_LEVEL = 0.15;
+    private static final double MAX_OF_A_LEVEL = 0.15;
 
     private final Registry registry;
 
@@ -27,7 +27,7 @@ final class RequestCost {
                 .filter(type -> !type.storagePrefix().isEmpty())
                 .map(registry::sizeInMemory)
                 .orElse(0);
-        long most = Math.clamp((long) Math.ceil(nominal * MOST_OF_A_LEVEL), 1, MOST);
+        long most = Math.clamp((long) Math.ceil(nominal * MAX_OF_A_LEVEL), 1, MOST);
         return (int) Math.clamp(Math.ceilDiv(objects, OBJECTS_PER_SEAT), 1, most);
     }
 

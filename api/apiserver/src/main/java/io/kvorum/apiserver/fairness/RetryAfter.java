@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
  * thread-safe.
  */
 final class RetryAfter {
-    static final int MOST_SECONDS = 32;
+    static final int MAX_SECONDS = 32;
 
     private int seconds = 1;
-    private int refused;
+    private int rejected;
     private long since;
 
     /**
@@ -20,15 +20,15 @@ final class RetryAfter {
      * @param now from {@link System#nanoTime}
      * @return Retry-After in seconds
      */
-    int refuse(int seats, long now) {
+    int reject(int seats, long now) {
         long spans = (now - since) / TimeUnit.SECONDS.toNanos(seconds);
         if (spans != 0) {
-            boolean isCrowded = spans == 1 && refused > (long) seats * seconds;
-            seconds = isCrowded ? Math.min(MOST_SECONDS, seconds * 2) : Math.max(1, seconds >> Math.clamp(spans, 1, 5));
-            refused = 0;
+            boolean isCrowded = spans == 1 && rejected > (long) seats * seconds;
+            seconds = isCrowded ? Math.min(MAX_SECONDS, seconds * 2) : Math.max(1, seconds >> Math.clamp(spans, 1, 5));
+            rejected = 0;
             since = now;
         }
-        refused++;
+        rejected++;
         return seconds;
     }
 }

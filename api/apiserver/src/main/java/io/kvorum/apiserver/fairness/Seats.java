@@ -48,7 +48,7 @@ final class Seats {
     }
 
     /** Waits for seats if need be. */
-    Outcome take(LevelSettings settings, Ticket ticket, Duration patience) throws InterruptedException {
+    Outcome take(LevelSettings settings, Ticket ticket, Duration timeout) throws InterruptedException {
         lock.lock();
         try {
             PriorityLevel level = level(settings);
@@ -64,12 +64,12 @@ final class Seats {
         } finally {
             lock.unlock();
         }
-        return await(settings, ticket, patience);
+        return await(settings, ticket, timeout);
     }
 
-    private Outcome await(LevelSettings settings, Ticket ticket, Duration patience) throws InterruptedException {
+    private Outcome await(LevelSettings settings, Ticket ticket, Duration timeout) throws InterruptedException {
         try {
-            if (ticket.admitted().await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (ticket.admitted().await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 return Outcome.SEATED;
             }
         } catch (InterruptedException e) {
@@ -108,10 +108,10 @@ final class Seats {
     }
 
     /** Rejects a request and returns its Retry-After in seconds. */
-    int refuse(LevelSettings settings) {
+    int reject(LevelSettings settings) {
         lock.lock();
         try {
-            return level(settings).refuse(System.nanoTime());
+            return level(settings).reject(System.nanoTime());
         } finally {
             lock.unlock();
         }

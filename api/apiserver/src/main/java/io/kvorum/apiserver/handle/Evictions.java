@@ -137,7 +137,7 @@ final class Evictions {
     private ObjectNode spent(ObjectNode budget, String pod) {
         String name = Tree.text(budget, "metadata", "name");
         if (Tree.number(budget, "status", "observedGeneration") < Tree.number(budget, "metadata", "generation")) {
-            throw refused(
+            throw rejected(
                     "The disruption budget %s is still being processed by the server.".formatted(name),
                     COUNTING_SECONDS);
         }
@@ -147,7 +147,7 @@ final class Evictions {
         }
         long allowed = Tree.number(budget, "status", "disruptionsAllowed");
         if (allowed <= 0) {
-            throw refused(
+            throw rejected(
                     "The disruption budget %s needs %d healthy pods and has %d currently"
                             .formatted(
                                     name,
@@ -168,7 +168,7 @@ final class Evictions {
         return budget;
     }
 
-    private static ApiException refused(String why, int retrySeconds) {
+    private static ApiException rejected(String why, int retrySeconds) {
         return new ApiException(new ApiStatus(
                 429,
                 "TooManyRequests",

@@ -34,7 +34,7 @@ record ResourceRequest(
 
     private static final String ACCOUNT_PREFIX = "system:serviceaccount:";
     /** Upstream's limit for all warnings together; clients accept little more in headers. */
-    private static final int MOST_WARNING_CHARS = 4096;
+    private static final int MAX_WARNING_CHARS = 4096;
 
     RequestInfo info() {
         return request.request();
@@ -183,7 +183,7 @@ record ResourceRequest(
         String header = "299 - \"" + quoted + "\"";
         List<String> said = exchange.responseHeaders().all("Warning");
         int length = header.length() + said.stream().mapToInt(String::length).sum();
-        if (!said.contains(header) && length <= MOST_WARNING_CHARS) {
+        if (!said.contains(header) && length <= MAX_WARNING_CHARS) {
             exchange.responseHeaders().add("Warning", header);
         }
     }

@@ -29,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Writes objects and lists in the format that the client accepts, reusing the stored bytes where possible. Thread-safe. */
 final class ResponseWriter {
     private static final String METADATA_SCHEMA = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     private final Registry registry;
     private final Tables tables;
@@ -197,13 +197,13 @@ final class ResponseWriter {
 
     private static void unreadable(ResourceRequest call, List<String> paths) {
         if (!paths.isEmpty()) {
-            String first = String.join(", ", paths.subList(0, Math.min(MOST_NAMED, paths.size())));
+            String first = String.join(", ", paths.subList(0, Math.min(MAX_NAMED, paths.size())));
             call.warn("%d %s cannot be read and are omitted from this list: %s%s; get one by name to see why"
                     .formatted(
                             paths.size(),
                             call.type().id().qualified(),
                             first,
-                            paths.size() > MOST_NAMED ? ", ..." : ""));
+                            paths.size() > MAX_NAMED ? ", ..." : ""));
         }
     }
 

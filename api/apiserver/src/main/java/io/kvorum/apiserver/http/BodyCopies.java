@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class BodyCopies {
     private final AtomicLong left;
 
-    public BodyCopies(long mostBytes) {
-        this.left = new AtomicLong(mostBytes);
+    public BodyCopies(long maxBytes) {
+        this.left = new AtomicLong(maxBytes);
     }
 
     /** @param most bytes of this body */

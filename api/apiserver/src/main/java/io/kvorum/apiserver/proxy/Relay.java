@@ -77,7 +77,7 @@ final class Relay {
         HttpResponse<InputStream> response = send(backend, request);
         try (InputStream body = response.body()) {
             if (response.statusCode() != 200) {
-                throw refusal(response.statusCode(), text(body));
+                throw rejection(response.statusCode(), text(body));
             }
             if (WebSocket.isAskedFor(exchange.requestHeaders())) {
                 WebSocketLog.send(exchange, body);
@@ -182,7 +182,7 @@ final class Relay {
         connection.request(exchange, headers);
         ResponseHead head = connection.readHead();
         if (head.status() != 101) {
-            passRefusal(exchange, head, connection.readBody(head));
+            passRejection(exchange, head, connection.readBody(head));
             return;
         }
         head.headers().forEach((name, value) -> exchange.responseHeaders().add(name, value));
@@ -233,7 +233,7 @@ final class Relay {
                 return;
             }
             if (head.status() != 101) {
-                passRefusal(exchange, head, connection.readBody(head));
+                passRejection(exchange, head, connection.readBody(head));
                 return;
             }
             try (WebSocket caller = WebSocket.accept(exchange, protocol)) {
@@ -250,12 +250,12 @@ final class Relay {
         }
     }
 
-    private static void passRefusal(Exchange exchange, ResponseHead head, byte[] body) throws IOException {
+    private static void passRejection(Exchange exchange, ResponseHead head, byte[] body) throws IOException {
         String type = head.headers().first("Content-Type").orElse("text/plain");
         if (type.startsWith("application/json")) {
             exchange.respond(head.status(), type, body);
         } else {
-            throw refusal(head.status(), new String(body, StandardCharsets.UTF_8).strip());
+            throw rejection(head.status(), new String(body, StandardCharsets.UTF_8).strip());
         }
     }
 
@@ -286,7 +286,7 @@ final class Relay {
         return new String(body.readNBytes(ERROR_BYTES), StandardCharsets.UTF_8).strip();
     }
 
-    private static ApiException refusal(int status, String text) {
+    private static ApiException rejection(int status, String text) {
         return switch (status) {
             case 400 -> ApiException.badRequest(text);
             case 404 ->

@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Resolves a Service to its pod addresses by watching EndpointSlices. Thread-safe; start and close it once. */
 public final class ServiceBackends implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The relevant fields of an EndpointSlice.
@@ -146,7 +146,7 @@ public final class ServiceBackends implements AutoCloseable {
 
     private void awaitSlices() {
         try {
-            if (!known.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!known.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw ApiException.unavailable("service endpoints are still loading", 1);
             }
         } catch (InterruptedException e) {

@@ -69,17 +69,17 @@ public final class ServiceRelay {
      * Proxies a request, including upgrades.
      *
      * @param headers the headers to send
-     * @param patience timeout for the start of the response; null for none
+     * @param timeout timeout for the start of the response; null for none
      * @throws UnreachableService before the response has started
      */
-    public void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException {
+    public void pass(Exchange exchange, Headers headers, @Nullable Duration timeout) throws IOException {
         String path = exchange.rawPath() + (exchange.rawQuery().isEmpty() ? "" : "?" + exchange.rawQuery());
         if (exchange.requestHeaders().first("Upgrade").isPresent()) {
             try (UpgradedConnection connection = first(path, backend -> UpgradedConnection.open(backend, client))) {
                 Relay.upgrade(exchange, connection, headers);
             }
         } else {
-            HttpRequest.Builder request = request(headers, patience);
+            HttpRequest.Builder request = request(headers, timeout);
             Relay.copyBody(exchange, request);
             Relay.answer(exchange, first(path, backend -> send(request, backend.uri())));
         }
@@ -93,35 +93,35 @@ public final class ServiceRelay {
     /**
      * Fetches a document as the API server itself.
      *
-     * @param patience timeout for the complete response
+     * @param timeout timeout for the complete response
      * @throws UnreachableService on a timeout, or if the response is too large
      */
-    public HttpResponse<byte[]> get(String path, Headers headers, Duration patience) throws IOException {
-        HttpRequest.Builder request = request(headers, patience);
-        return first(path, backend -> whole(request.uri(backend.uri()).build(), patience));
+    public HttpResponse<byte[]> get(String path, Headers headers, Duration timeout) throws IOException {
+        HttpRequest.Builder request = request(headers, timeout);
+        return first(path, backend -> whole(request.uri(backend.uri()).build(), timeout));
     }
 
-    private HttpResponse<byte[]> whole(HttpRequest request, Duration patience) throws IOException {
+    private HttpResponse<byte[]> whole(HttpRequest request, Duration timeout) throws IOException {
         var sent =
                 client.http().sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_DOCUMENT_BYTES));
         try {
-            return sent.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             sent.cancel(true);
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + service.serverName());
         } catch (TimeoutException e) {
             sent.cancel(true);
-            throw new HttpTimeoutException("no complete response within " + patience.toSeconds() + " s");
+            throw new HttpTimeoutException("no complete response within " + timeout.toSeconds() + " s");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         }
     }
 
-    private static HttpRequest.Builder request(Headers headers, @Nullable Duration patience) {
+    private static HttpRequest.Builder request(Headers headers, @Nullable Duration timeout) {
         HttpRequest.Builder request = HttpRequest.newBuilder();
         headers.forEach(request::header);
-        return patience == null ? request : request.timeout(patience);
+        return timeout == null ? request : request.timeout(timeout);
     }
 
     private HttpResponse<InputStream> send(HttpRequest.Builder request, URI uri) throws IOException {

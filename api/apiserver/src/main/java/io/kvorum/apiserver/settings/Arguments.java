@@ -38,14 +38,14 @@ public record Arguments(Map<String, String> values) {
     public String oneOf(String name, String... words) {
         String word = text(name).orElse(words[0]);
         if (!List.of(words).contains(word)) {
-            throw refused(name, "one of " + String.join(", ", words), word, null);
+            throw rejected(name, "one of " + String.join(", ", words), word, null);
         }
         return word;
     }
 
     public boolean isOn(String name, boolean otherwise) {
         return text(name)
-                .map(text -> GoBoolean.parse(text).orElseThrow(() -> refused(name, "true or false", text, null)))
+                .map(text -> GoBoolean.parse(text).orElseThrow(() -> rejected(name, "true or false", text, null)))
                 .orElse(otherwise);
     }
 
@@ -54,7 +54,7 @@ public record Arguments(Map<String, String> values) {
         try {
             return text == null ? otherwise : Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw refused(name, "a number", text, e);
+            throw rejected(name, "a number", text, e);
         }
     }
 
@@ -62,7 +62,7 @@ public record Arguments(Map<String, String> values) {
     public int notNegative(String name) {
         int number = number(name, 0);
         if (number < 0) {
-            throw refused(name, "0 or more", Integer.toString(number), null);
+            throw rejected(name, "0 or more", Integer.toString(number), null);
         }
         return number;
     }
@@ -72,11 +72,11 @@ public record Arguments(Map<String, String> values) {
         try {
             return text == null ? otherwise : GoDuration.parse(text);
         } catch (IllegalArgumentException e) {
-            throw refused(name, "a duration such as 2m0s", text, e);
+            throw rejected(name, "a duration such as 2m0s", text, e);
         }
     }
 
-    private static OperatorError refused(String name, String expected, String text, @Nullable Throwable cause) {
+    private static OperatorError rejected(String name, String expected, String text, @Nullable Throwable cause) {
         String message = "--kube-apiserver-arg %s must be %s, not \"%s\"".formatted(name, expected, text);
         return cause == null ? new OperatorError(message) : new OperatorError(message, cause);
     }

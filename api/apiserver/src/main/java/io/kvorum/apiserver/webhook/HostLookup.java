@@ -33,11 +33,11 @@ final class HostLookup {
     }
 
     /** @param host by name or by address */
-    List<InetAddress> addresses(String host, Duration patience) throws IOException {
+    List<InetAddress> addresses(String host, Duration timeout) throws IOException {
         try {
             return List.of(InetAddress.ofLiteral(host));
         } catch (IllegalArgumentException e) {
-            return answer(ask(host), host, patience);
+            return answer(ask(host), host, timeout);
         }
     }
 
@@ -52,10 +52,10 @@ final class HostLookup {
         return answer;
     }
 
-    private static List<InetAddress> answer(FutureTask<List<InetAddress>> answer, String host, Duration patience)
+    private static List<InetAddress> answer(FutureTask<List<InetAddress>> answer, String host, Duration timeout)
             throws IOException {
         try {
-            return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new UnknownHostException(host + " (the DNS lookup timed out)");
         } catch (InterruptedException e) {

@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * wait until their timeout. Thread-safe.
  */
 final class WebhookClient implements AutoCloseable {
-    private static final int MOST_CALLS = 32;
-    private static final int MOST_IDLE = 4;
+    private static final int MAX_CALLS = 32;
+    private static final int MAX_IDLE = 4;
     /** Upstream's limit for an object is below 2 MB, and a patch can hold one twice over. */
-    private static final int MOST_BYTES = 8 << 20;
+    private static final int MAX_BYTES = 8 << 20;
 
     private static final int SHOWN_CHARS = 200;
 
@@ -52,7 +52,7 @@ final class WebhookClient implements AutoCloseable {
     private final HostLookup lookup = new HostLookup(InetAddress::getAllByName);
     private final ScheduledExecutorService alarms;
     private final SSLSocketFactory tls;
-    private final Semaphore places = new Semaphore(MOST_CALLS, true);
+    private final Semaphore places = new Semaphore(MAX_CALLS, true);
     /** Most recently used first. */
     private final Deque<WebhookConnection> idle = new ArrayDeque<>();
 
@@ -89,7 +89,7 @@ final class WebhookClient implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             if (!places.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw failure(timeout, "it has %d pending calls".formatted(MOST_CALLS), null);
+                throw failure(timeout, "it has %d pending calls".formatted(MAX_CALLS), null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -132,7 +132,7 @@ final class WebhookClient implements AutoCloseable {
         end.watch(connection.plain());
         boolean isKept = false;
         try {
-            Reply reply = connection.send(request, MOST_BYTES);
+            Reply reply = connection.send(request, MAX_BYTES);
             isKept = !reply.isLast() && end.release();
             return reply;
         } finally {
@@ -146,7 +146,7 @@ final class WebhookClient implements AutoCloseable {
 
     /** Tries each target until one accepts the connection. */
     private WebhookConnection connect(List<Target> targets, long deadline, Deadline end) throws IOException {
-        IOException refused = new ConnectException("connection refused");
+        IOException rejected = new ConnectException("connection refused");
         for (Target target : targets) {
             String host = target.address().getHostString();
             for (InetAddress each : lookup.addresses(host, Duration.ofNanos(deadline - System.nanoTime()))) {
@@ -158,13 +158,13 @@ final class WebhookClient implements AutoCloseable {
                 } catch (IOException e) {
                     socket.close();
                     destination.failed(target, reason(e));
-                    refused = e;
+                    rejected = e;
                     continue;
                 }
                 return secured(target, socket);
             }
         }
-        throw refused;
+        throw rejected;
     }
 
     private WebhookConnection secured(Target target, Socket socket) throws IOException {
@@ -216,7 +216,7 @@ final class WebhookClient implements AutoCloseable {
 
     private synchronized void keep(WebhookConnection connection) {
         idle.addFirst(connection);
-        while (idle.size() > (isClosed ? 0 : MOST_IDLE)) {
+        while (idle.size() > (isClosed ? 0 : MAX_IDLE)) {
             idle.removeLast().close();
         }
     }

@@ -69,10 +69,10 @@ final class WebhookConnection implements Closeable {
 
     /**
      * @param request headers and body
-     * @param mostBytes maximum response size
+     * @param maxBytes maximum response size
      * @throws Stale if the request can be retried on another connection
      */
-    Reply send(byte[] request, int mostBytes) throws IOException {
+    Reply send(byte[] request, int maxBytes) throws IOException {
         ResponseHead head;
         try {
             secure.getOutputStream().write(request);
@@ -89,8 +89,8 @@ final class WebhookConnection implements Closeable {
         Optional<String> length = head.headers().first("Content-Length");
         boolean isChunked = has(head, "Transfer-Encoding", "chunked");
         byte[] body = isChunked
-                ? chunks(mostBytes)
-                : length.isPresent() ? exactly(number(length.get(), 10), mostBytes) : rest(mostBytes);
+                ? chunks(maxBytes)
+                : length.isPresent() ? exactly(number(length.get(), 10), maxBytes) : rest(maxBytes);
         return new Reply(
                 head.status(), Bytes.wrap(body), has(head, "Connection", "close") || (!isChunked && length.isEmpty()));
     }
@@ -110,9 +110,9 @@ final class WebhookConnection implements Closeable {
         }
     }
 
-    private byte[] exactly(int length, int mostBytes) throws IOException {
-        if (length < 0 || length > mostBytes) {
-            throw tooLong(mostBytes);
+    private byte[] exactly(int length, int maxBytes) throws IOException {
+        if (length < 0 || length > maxBytes) {
+            throw tooLong(maxBytes);
         }
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
@@ -121,15 +121,15 @@ final class WebhookConnection implements Closeable {
         return bytes;
     }
 
-    private byte[] rest(int mostBytes) throws IOException {
-        byte[] bytes = in.readNBytes(mostBytes + 1);
-        if (bytes.length > mostBytes) {
-            throw tooLong(mostBytes);
+    private byte[] rest(int maxBytes) throws IOException {
+        byte[] bytes = in.readNBytes(maxBytes + 1);
+        if (bytes.length > maxBytes) {
+            throw tooLong(maxBytes);
         }
         return bytes;
     }
 
-    private byte[] chunks(int mostBytes) throws IOException {
+    private byte[] chunks(int maxBytes) throws IOException {
         var body = new ByteArrayOutputStream();
         while (true) {
             int length = number(line().replaceFirst(";.*", ""), 16);
@@ -139,7 +139,7 @@ final class WebhookConnection implements Closeable {
                 }
                 return body.toByteArray();
             }
-            body.write(exactly(length, mostBytes - body.size()));
+            body.write(exactly(length, maxBytes - body.size()));
             line();
         }
     }
@@ -155,8 +155,8 @@ final class WebhookConnection implements Closeable {
         return line.toString(StandardCharsets.ISO_8859_1).strip();
     }
 
-    private static IOException tooLong(int mostBytes) {
-        return new IOException("the response is longer than %d bytes".formatted(mostBytes));
+    private static IOException tooLong(int maxBytes) {
+        return new IOException("the response is longer than %d bytes".formatted(maxBytes));
     }
 
     /** At once and without a farewell, which could wait for a webhook that does not read. */

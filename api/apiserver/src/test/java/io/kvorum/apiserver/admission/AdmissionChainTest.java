@@ -267,8 +267,8 @@ class AdmissionChainTest {
     }
 
     @Test
-    void theHardeningGuidesFileHoldsForNamespacesWithoutLabels(@TempDir Path folder) throws Exception {
-        Path file = Files.writeString(folder.resolve("psa.yaml"), """
+    void theHardeningGuidesFileHoldsForNamespacesWithoutLabels(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("psa.yaml"), """
                 apiVersion: apiserver.config.k8s.io/v1
                 kind: AdmissionConfiguration
                 plugins:
@@ -411,7 +411,7 @@ class AdmissionChainTest {
         "Bound, false, 2Gi, ''",
         "Pending, true, 3Gi, Only bound persistent volume claims"
     })
-    void aClaimGrowsWhereItsClassAllowsIt(String phase, boolean isAllowed, String size, String refusal) {
+    void aClaimGrowsWhereItsClassAllowsIt(String phase, boolean isAllowed, String size, String rejection) {
         objects.put(
                 KnownResources.STORAGE_CLASSES,
                 "{'metadata':{'name':'disk'},'allowVolumeExpansion':%s}".formatted(isAllowed));
@@ -422,9 +422,9 @@ class AdmissionChainTest {
 
         ThrowingCallable update = () -> admit(Operation.UPDATE, KnownResources.VOLUME_CLAIMS, after, before, ADMIN);
 
-        Throwable refused = catchThrowable(update);
-        assertThat(refused == null ? "" : refused.getMessage()).contains(refusal);
-        assertThat(refused == null).isEqualTo(refusal.isEmpty());
+        Throwable rejected = catchThrowable(update);
+        assertThat(rejected == null ? "" : rejected.getMessage()).contains(rejection);
+        assertThat(rejected == null).isEqualTo(rejection.isEmpty());
     }
 
     @Test

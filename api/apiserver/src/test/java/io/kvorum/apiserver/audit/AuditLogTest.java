@@ -34,7 +34,7 @@ class AuditLogTest {
     private static final Recording METADATA = new Recording(Level.METADATA, Set.of(), false);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Event event(String id) {
         return new Event(Tree.object().put("auditID", id), null, null, METADATA);
@@ -126,7 +126,7 @@ class AuditLogTest {
     }
 
     private List<String> files() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(each -> each.getFileName().toString()).sorted().toList();
         }
     }
@@ -140,12 +140,12 @@ class AuditLogTest {
 
     @Test
     void aFullFileIsSetAsideAndOldOnesGo() throws IOException {
-        Files.writeString(folder.resolve("audit-2026-01-01T00-00-00.000.log"), "too old\n");
-        Files.writeString(folder.resolve("audit-notes.log"), "somebody else's\n");
+        Files.writeString(directory.resolve("audit-2026-01-01T00-00-00.000.log"), "too old\n");
+        Files.writeString(directory.resolve("audit-notes.log"), "somebody else's\n");
         AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-05-01T10:00:00Z"));
         byte[] line = "12345678\n".getBytes(StandardCharsets.UTF_8);
         try (RotatedFile file = new RotatedFile(
-                folder.resolve("audit.log"), new RotatedFile.Bounds(20, 2, Duration.ofDays(30), false), now::get)) {
+                directory.resolve("audit.log"), new RotatedFile.Bounds(20, 2, Duration.ofDays(30), false), now::get)) {
             awaitFiles("audit-notes.log", "audit.log");
             for (int i = 0; i < 8; i++) {
                 file.write(line, 0, line.length);
@@ -157,14 +157,14 @@ class AuditLogTest {
                 "audit-2026-05-01T10-00-06.000.log",
                 "audit-notes.log",
                 "audit.log");
-        assertThat(folder.resolve("audit.log"))
+        assertThat(directory.resolve("audit.log"))
                 .hasBinaryContent("12345678\n12345678\n".getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
     void deletedFileIsRecreated() throws IOException {
         byte[] line = "12345678\n".getBytes(StandardCharsets.UTF_8);
-        Path log = folder.resolve("logs/audit.log");
+        Path log = directory.resolve("logs/audit.log");
         try (RotatedFile file =
                 new RotatedFile(log, new RotatedFile.Bounds(20, 0, Duration.ZERO, false), InstantSource.system())) {
             file.write(line, 0, line.length);
@@ -178,11 +178,11 @@ class AuditLogTest {
 
     @Test
     void oldFilesGoAlsoWhenAStopCutTheCompressionOfOneShort() throws IOException {
-        Files.writeString(folder.resolve("audit-2026-01-03T00-00-00.000.log"), "latest\n");
-        Files.writeString(folder.resolve("audit-2026-01-03T00-00-00.000.log.gz"), "complete");
-        Files.writeString(folder.resolve("audit-2026-01-02T00-00-00.000.log"), "too many\n");
+        Files.writeString(directory.resolve("audit-2026-01-03T00-00-00.000.log"), "latest\n");
+        Files.writeString(directory.resolve("audit-2026-01-03T00-00-00.000.log.gz"), "complete");
+        Files.writeString(directory.resolve("audit-2026-01-02T00-00-00.000.log"), "too many\n");
         new RotatedFile(
-                        folder.resolve("audit.log"),
+                        directory.resolve("audit.log"),
                         new RotatedFile.Bounds(20, 2, Duration.ZERO, true),
                         InstantSource.system())
                 .close();

@@ -21,11 +21,11 @@ class PolicyTest {
     private static final Caller JANE = new Caller("jane", "", List.of("dev", "system:authenticated"), Map.of());
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Policy policy(String rules) throws Exception {
         return Policy.read(Files.writeString(
-                folder.resolve("policy.yaml"), "apiVersion: audit.k8s.io/v1\nkind: Policy\n" + rules));
+                directory.resolve("policy.yaml"), "apiVersion: audit.k8s.io/v1\nkind: Policy\n" + rules));
     }
 
     private static RequestInfo request(String method, String path) {
@@ -110,8 +110,8 @@ class PolicyTest {
         assertThatThrownBy(() -> policy("rules: [\n- }"))
                 .hasMessageContaining("is not valid YAML")
                 .hasMessageContaining("line");
-        assertThatThrownBy(() -> Policy.read(folder.resolve("none.yaml"))).hasMessageContaining("none.yaml");
-        assertThatThrownBy(() -> Policy.read(Files.writeString(folder.resolve("old.yaml"), "kind: Policy")))
+        assertThatThrownBy(() -> Policy.read(directory.resolve("none.yaml"))).hasMessageContaining("none.yaml");
+        assertThatThrownBy(() -> Policy.read(Files.writeString(directory.resolve("old.yaml"), "kind: Policy")))
                 .hasMessageContaining("must contain a Policy of audit.k8s.io/v1");
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class RecordedRequestTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -34,12 +34,12 @@ class RecordedRequestTest {
         "Token=c0ffee, 'Authentication failed, no credentials provided'"
     })
     void whatUnknownCallersShowStaysOutOfTheLog(String authorization, String message) throws Exception {
-        Path policy = Files.writeString(folder.resolve("policy.yaml"), """
+        Path policy = Files.writeString(directory.resolve("policy.yaml"), """
                 apiVersion: audit.k8s.io/v1
                 kind: Policy
                 rules: [{level: Metadata}]
                 """);
-        Path log = folder.resolve("audit.log");
+        Path log = directory.resolve("audit.log");
         Arguments arguments =
                 new Arguments(Map.of("audit-policy-file", policy.toString(), "audit-log-path", log.toString()));
         try (Audit audit =

@@ -45,7 +45,7 @@ class AuthenticatorTest {
                     .isInstanceOfSatisfying(
                             TokenResult.Known.class,
                             known -> assertThat(known.audiences()).containsExactly("api"));
-            assertThat(authenticator.check(token, List.of("vault"))).isInstanceOf(TokenResult.Refused.class);
+            assertThat(authenticator.check(token, List.of("vault"))).isInstanceOf(TokenResult.Rejected.class);
         }
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
-import io.kvorum.apiserver.authz.Decision.Refused;
+import io.kvorum.apiserver.authz.Decision.Rejected;
 import io.kvorum.apiserver.cluster.FakeClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
@@ -130,7 +130,7 @@ class AuthorizerTest {
              'subjects':[{'kind':'User','name':'dave'}]}\
             """);
         assertThat(authorizer.decide(caller("dave"), new ToPath("get", "/x")))
-                .isEqualTo(new Refused("RBAC: clusterrole.rbac.authorization.k8s.io \"ghost\" not found"));
+                .isEqualTo(new Rejected("RBAC: clusterrole.rbac.authorization.k8s.io \"ghost\" not found"));
     }
 
     @Test
@@ -145,7 +145,7 @@ class AuthorizerTest {
     void aNodeReadsOnlyWhatItsPodsReferTo() {
         ToResource secret = new ToResource("get", "", "secrets", "", "web", "tls");
         assertThat(authorizer.decide(NODE, secret))
-                .isEqualTo(new Refused("no relationship found between node 'h1' and this object"));
+                .isEqualTo(new Rejected("no relationship found between node 'h1' and this object"));
         putPod("h2");
         assertThat(authorizer.decide(NODE, secret).isAllowed()).isFalse();
         putPod("h1");

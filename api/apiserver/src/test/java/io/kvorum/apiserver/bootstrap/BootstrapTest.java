@@ -33,7 +33,7 @@ final class BootstrapTest {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private boolean bootstraps(QuorumSwitch store, String address, Duration deadline) throws InterruptedException {
         var registry = new Registry(
@@ -53,7 +53,7 @@ final class BootstrapTest {
     @Test
     void aReplicaThatHasTheStartObjectsNeedsNoQuorum() throws Exception {
         try (var store = new QuorumSwitch(
-                EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system()))) {
+                EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system()))) {
             assertThat(bootstraps(store, "192.0.2.1", DEADLINE)).isTrue();
             store.quorum(false);
             assertThat(bootstraps(store, "192.0.2.2", DEADLINE)).isTrue();
@@ -63,7 +63,7 @@ final class BootstrapTest {
     /** Monitoring looks for etcd there. */
     @Test
     void theEndpointsOfEtcdAreTheMembersOfTheStore() throws Exception {
-        var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system());
+        var store = EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system());
         var registry = new Registry(
                 store, new ServedKinds(KINDS), InstantSource.system(), new Random(7), RegistryConfiguration.STANDARD);
         registry.start();
@@ -91,7 +91,7 @@ final class BootstrapTest {
     /** As {@code kubectl delete all --all} does; every pod has its address in the environment. */
     @Test
     void deletedKubernetesServiceIsRecreatedAtItsAddress() throws Exception {
-        var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system());
+        var store = EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system());
         var registry = new Registry(
                 store, new ServedKinds(KINDS), InstantSource.system(), new Random(7), RegistryConfiguration.STANDARD);
         registry.start();
@@ -128,7 +128,7 @@ final class BootstrapTest {
     @Test
     void anEmptyReplicaWaitsForAQuorum() throws Exception {
         try (var store = new QuorumSwitch(
-                EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system()))) {
+                EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system()))) {
             store.quorum(false);
             assertThat(bootstraps(store, "192.0.2.1", Duration.ofMillis(300))).isFalse();
         }

@@ -58,8 +58,8 @@ final class QuorumSwitch extends ForwardingStore {
     }
 
     @Override
-    public Revision readBarrier(Duration patience) {
+    public Revision readBarrier(Duration timeout) {
         need();
-        return super.readBarrier(patience);
+        return super.readBarrier(timeout);
     }
 }

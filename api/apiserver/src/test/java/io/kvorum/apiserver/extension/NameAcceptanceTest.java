@@ -20,7 +20,7 @@ class NameAcceptanceTest {
         return new Definition((ObjectNode) JsonMapper.shared().readTree(text));
     }
 
-    private static List<String> refused(Definition... definitions) {
+    private static List<String> rejected(Definition... definitions) {
         Map<String, NameAcceptance> all = NameAcceptance.of(List.of(definitions));
         return all.entrySet().stream()
                 .filter(each -> each.getValue().conflict().isPresent())
@@ -30,7 +30,7 @@ class NameAcceptanceTest {
 
     @Test
     void ofTwoNewDefinitionsTheOlderGetsTheKind() {
-        assertThat(refused(
+        assertThat(rejected(
                         definition("gadgets", "Thing", "2026-01-01T00:00:02Z", false),
                         definition("widgets", "Thing", "2026-01-01T00:00:01Z", false)))
                 .containsExactly("gadgets.example.com");
@@ -38,7 +38,7 @@ class NameAcceptanceTest {
 
     @Test
     void whatWasAcceptedStaysSo() {
-        assertThat(refused(
+        assertThat(rejected(
                         definition("gadgets", "Thing", "2026-01-01T00:00:02Z", true),
                         definition("widgets", "Thing", "2026-01-01T00:00:01Z", false)))
                 .containsExactly("widgets.example.com");

@@ -12,27 +12,27 @@ class RetryAfterTest {
     private long now = -5;
 
     /** Rejects this many requests per second, and returns the last Retry-After. */
-    private int refuse(int perSecond, int seconds) {
+    private int reject(int perSecond, int seconds) {
         int last = 0;
         for (int i = 0; i < perSecond * seconds; i++) {
             now += TimeUnit.SECONDS.toNanos(1) / perSecond;
-            last = advice.refuse(SEATS, now);
+            last = advice.reject(SEATS, now);
         }
         return last;
     }
 
     @Test
     void lightOverloadRetriesAfterOneSecond() {
-        assertThat(refuse(3, 20)).isEqualTo(1);
+        assertThat(reject(3, 20)).isEqualTo(1);
     }
 
     @Test
     void sustainedOverloadIncreasesRetryAfter() {
-        assertThat(refuse(50, 3)).isBetween(2, 4);
-        assertThat(refuse(50, 100)).isEqualTo(RetryAfter.MOST_SECONDS);
+        assertThat(reject(50, 3)).isBetween(2, 4);
+        assertThat(reject(50, 100)).isEqualTo(RetryAfter.MAX_SECONDS);
 
-        assertThat(refuse(1, 65)).isLessThan(RetryAfter.MOST_SECONDS);
+        assertThat(reject(1, 65)).isLessThan(RetryAfter.MAX_SECONDS);
         now += TimeUnit.HOURS.toNanos(1);
-        assertThat(refuse(1, 1)).isEqualTo(1);
+        assertThat(reject(1, 1)).isEqualTo(1);
     }
 }

@@ -50,9 +50,9 @@ final class Api implements AutoCloseable {
     private final Registry registry;
     private final ResourceHandler handler;
 
-    Api(Path folder) {
+    Api(Path directory) {
         InstantSource clock = InstantSource.fixed(NOW);
-        store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), clock);
+        store = EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), clock);
         registry = new Registry(store, new ServedKinds(KINDS), clock, new Random(7), RegistryConfiguration.STANDARD);
         registry.start();
         Delegates delegates = new Delegates(

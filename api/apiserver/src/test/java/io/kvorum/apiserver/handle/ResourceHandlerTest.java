@@ -24,14 +24,14 @@ class ResourceHandlerTest {
     private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AutoClose
     private Api api;
 
     @BeforeEach
     void open() {
-        api = new Api(folder);
+        api = new Api(directory);
     }
 
     private static String configMap(String name, String value) {
@@ -122,8 +122,8 @@ class ResourceHandlerTest {
 
     @Test
     void aWriteOfATermThatIsOverFails() {
-        Answer refused = api.post(CONFIG_MAPS, configMap("a", "1"), "Kvorum-Term", "999");
-        assertThat(refused.code()).isEqualTo(503);
+        Answer rejected = api.post(CONFIG_MAPS, configMap("a", "1"), "Kvorum-Term", "999");
+        assertThat(rejected.code()).isEqualTo(503);
         assertThat(api.get(CONFIG_MAPS + "/a").code()).isEqualTo(404);
     }
 
@@ -153,9 +153,9 @@ class ResourceHandlerTest {
 
     @Test
     void patchDoesNotCreate() {
-        Answer refused =
+        Answer rejected =
                 api.send("PATCH", CONFIG_MAPS + "/a", "{'data':{}}", "Content-Type", "application/merge-patch+json");
-        assertThat(refused.code()).isEqualTo(404);
+        assertThat(rejected.code()).isEqualTo(404);
     }
 
     @Test
@@ -294,13 +294,13 @@ class ResourceHandlerTest {
                 "{'status':{'observedGeneration':1,'disruptionsAllowed':0,'currentHealthy':1,'desiredHealthy':1}}",
                 "Content-Type",
                 "application/merge-patch+json");
-        Answer refused = api.post(PODS + "/p/eviction", "{'metadata':{'name':'p'}}");
-        assertThat(refused.code()).isEqualTo(429);
-        assertThat(refused.at("/reason").stringValue()).isEqualTo("TooManyRequests");
-        assertThat(refused.at("/details/causes/0/reason").stringValue()).isEqualTo("DisruptionBudget");
-        assertThat(refused.at("/details/causes/0/message").stringValue())
+        Answer rejected = api.post(PODS + "/p/eviction", "{'metadata':{'name':'p'}}");
+        assertThat(rejected.code()).isEqualTo(429);
+        assertThat(rejected.at("/reason").stringValue()).isEqualTo("TooManyRequests");
+        assertThat(rejected.at("/details/causes/0/reason").stringValue()).isEqualTo("DisruptionBudget");
+        assertThat(rejected.at("/details/causes/0/message").stringValue())
                 .isEqualTo("The disruption budget b needs 1 healthy pods and has 1 currently");
-        assertThat(refused.at("/details").has("retryAfterSeconds")).isFalse();
+        assertThat(rejected.at("/details").has("retryAfterSeconds")).isFalse();
     }
 
     @Test

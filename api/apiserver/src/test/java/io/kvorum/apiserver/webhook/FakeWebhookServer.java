@@ -44,9 +44,10 @@ public final class FakeWebhookServer implements AutoCloseable {
      * @param names the names in its certificate
      * @param answer computes the response to a review
      */
-    public FakeWebhookServer(Path folder, List<String> names, UnaryOperator<JsonNode> answer) {
+    public FakeWebhookServer(Path directory, List<String> names, UnaryOperator<JsonNode> answer) {
         this.answer = answer;
-        this.authority = CertificateAuthority.openOrCreate(folder, "webhook-ca", "webhook-ca", InstantSource.system());
+        this.authority =
+                CertificateAuthority.openOrCreate(directory, "webhook-ca", "webhook-ca", InstantSource.system());
         this.names = names;
         this.server = start(0);
         this.port = server.addresses().getFirst().getPort();

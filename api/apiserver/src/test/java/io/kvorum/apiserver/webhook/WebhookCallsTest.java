@@ -39,8 +39,8 @@ class WebhookCallsTest {
     private FakeWebhookServer program;
 
     @BeforeEach
-    void start(@TempDir Path folder) {
-        program = new FakeWebhookServer(folder, List.of("hook.web.svc"), question -> question);
+    void start(@TempDir Path directory) {
+        program = new FakeWebhookServer(directory, List.of("hook.web.svc"), question -> question);
         services.start();
     }
 
@@ -76,8 +76,8 @@ class WebhookCallsTest {
     }
 
     @Test
-    void certificateForAnotherNameIsNotTrusted(@TempDir Path folder) {
-        try (var other = new FakeWebhookServer(folder, List.of("other.web.svc"), question -> question)) {
+    void certificateForAnotherNameIsNotTrusted(@TempDir Path directory) {
+        try (var other = new FakeWebhookServer(directory, List.of("other.web.svc"), question -> question)) {
             runBehindTheService(other.port());
             assertThatThrownBy(() -> calls.ask(service(other.authorities()), QUESTION, SOON))
                     .isInstanceOf(WebhookFailure.class)
@@ -87,8 +87,8 @@ class WebhookCallsTest {
     }
 
     @Test
-    void caOutsideTheBundleIsNotTrusted(@TempDir Path folder) {
-        try (var other = new FakeWebhookServer(folder, List.of("hook.web.svc"), question -> question)) {
+    void caOutsideTheBundleIsNotTrusted(@TempDir Path directory) {
+        try (var other = new FakeWebhookServer(directory, List.of("hook.web.svc"), question -> question)) {
             runBehindTheService(program.port());
             assertThatThrownBy(() -> calls.ask(service(other.authorities()), QUESTION, SOON))
                     .isInstanceOf(WebhookFailure.class)
@@ -149,8 +149,8 @@ class WebhookCallsTest {
     }
 
     @Test
-    void urlIsCalledByItsHostNameAndMustReturnJson(@TempDir Path folder) {
-        try (var local = new FakeWebhookServer(folder, List.of("127.0.0.1"), question -> Tree.array())) {
+    void urlIsCalledByItsHostNameAndMustReturnJson(@TempDir Path directory) {
+        try (var local = new FakeWebhookServer(directory, List.of("127.0.0.1"), question -> Tree.array())) {
             var address = new WebhookAddress(
                     new AtUrl("https://127.0.0.1:%d/check".formatted(local.port())), local.authorities());
             assertThatThrownBy(() -> calls.ask(address, QUESTION, SOON))
@@ -179,8 +179,8 @@ class WebhookCallsTest {
     }
 
     @Test
-    void closedConnectionIsRetriedOnANewOne(@TempDir Path folder) {
-        try (var first = new FakeWebhookServer(folder, List.of("hook.web.svc"), question -> question)) {
+    void closedConnectionIsRetriedOnANewOne(@TempDir Path directory) {
+        try (var first = new FakeWebhookServer(directory, List.of("hook.web.svc"), question -> question)) {
             runBehindTheService(first.port());
             assertThat(calls.ask(service(first.authorities()), QUESTION, SOON)).isEqualTo(QUESTION);
             first.restart();

@@ -23,16 +23,16 @@ public final class LeaderMonitor implements AutoCloseable {
 
     private final Supplier<Leadership> leadership;
     private final Duration every;
-    private final int patience;
+    private final int timeout;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicLong changes = new AtomicLong();
 
-    /** @param patience the number of consecutive checks without a leader to tolerate */
-    public LeaderMonitor(Supplier<Leadership> leadership, Duration every, int patience) {
+    /** @param timeout the number of consecutive checks without a leader to tolerate */
+    public LeaderMonitor(Supplier<Leadership> leadership, Duration every, int timeout) {
         this.leadership = leadership;
         this.every = every;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     public void start() {
@@ -50,7 +50,7 @@ public final class LeaderMonitor implements AutoCloseable {
                     before = now;
                 }
                 without = now == null ? without + 1 : 0;
-                if (without >= patience) {
+                if (without >= timeout) {
                     without = 0;
                     streams.forEach(Stream::cut);
                 }

@@ -20,10 +20,10 @@ import java.util.function.Supplier;
 public final class StoreWatches<T> implements Watches<T> {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** There may be megabytes in each. Beyond it the threads wait, and the store keeps what they have not read. */
-    private static final int MOST_WAITING = 2;
+    private static final int MAX_WAITING = 2;
 
     private final Store store;
-    private final BlockingQueue<Supplier<WatchUpdate<T>>> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Supplier<WatchUpdate<T>>> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
@@ -102,8 +102,8 @@ public final class StoreWatches<T> implements Watches<T> {
     }
 
     @Override
-    public Optional<WatchUpdate<T>> next(Duration patience) throws InterruptedException {
-        Supplier<WatchUpdate<T>> next = isClosed ? null : waiting.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+    public Optional<WatchUpdate<T>> next(Duration timeout) throws InterruptedException {
+        Supplier<WatchUpdate<T>> next = isClosed ? null : waiting.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (isClosed) {
             throw closed();
         }

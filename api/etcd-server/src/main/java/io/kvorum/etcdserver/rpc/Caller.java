@@ -50,11 +50,11 @@ public record Caller(String token, String commonName) {
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String commonName = call.getAttributes().get(COMMON_NAME);
             if (needsCertificate && commonName == null) {
-                return refuse(call, EtcdError.NO_CERTIFICATE);
+                return reject(call, EtcdError.NO_CERTIFICATE);
             }
             boolean wantsLeader = "true".equals(headers.get(NEEDS_LEADER));
             if (wantsLeader && !leader.hasLeader()) {
-                return refuse(call, EtcdError.NO_LEADER);
+                return reject(call, EtcdError.NO_LEADER);
             }
             Caller caller = new Caller(token(headers), commonName == null ? "" : commonName);
             Context context = Context.current().withValue(KEY, caller);
@@ -66,7 +66,7 @@ public record Caller(String token, String commonName) {
                     isLed ? (kept, said) -> RequireLeaderCall.start(kept, leader, said, next) : next);
         }
 
-        private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, EtcdError problem) {
+        private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, EtcdError problem) {
             call.close(problem.exception().getStatus(), new Metadata());
             return new ServerCall.Listener<>() {};
         }

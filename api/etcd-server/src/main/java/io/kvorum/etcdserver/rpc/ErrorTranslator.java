@@ -17,7 +17,7 @@ public final class ErrorTranslator {
     public static StatusRuntimeException answer(RuntimeException failure) {
         return switch (failure) {
             case StatusRuntimeException status -> status;
-            case StoreException refused -> answer(refused);
+            case StoreException rejected -> answer(rejected);
             case LogUnavailable ignored -> EtcdError.STOPPED.exception();
             default -> {
                 log.atError().setCause(failure).log("etcd API request failed");
@@ -29,8 +29,8 @@ public final class ErrorTranslator {
         };
     }
 
-    private static StatusRuntimeException answer(StoreException refused) {
-        return switch (refused) {
+    private static StatusRuntimeException answer(StoreException rejected) {
+        return switch (rejected) {
             case StoreException.Compacted ignored -> EtcdError.COMPACTED.exception();
             case StoreException.FutureRevision ignored -> EtcdError.FUTURE_REVISION.exception();
             case StoreException.NoQuorum ignored -> EtcdError.NO_LEADER.exception();
@@ -52,8 +52,8 @@ public final class ErrorTranslator {
             case StoreException.LeaseNotFound ignored -> EtcdError.LEASE_NOT_FOUND.exception();
             case StoreException.LeaseExists ignored -> EtcdError.LEASE_EXISTS.exception();
             case StoreException.Corrupt ignored -> EtcdError.CORRUPT.exception();
-            case StoreException.AuthRefused auth -> of(auth.problem()).exception();
-            case StoreException.MembersRefused members -> answer(members);
+            case StoreException.AuthRejected auth -> of(auth.problem()).exception();
+            case StoreException.MembersRejected members -> answer(members);
             case StoreException.Occupied occupied ->
                 Status.UNAVAILABLE
                         .withDescription("etcdserver: " + occupied.getMessage())
@@ -62,8 +62,8 @@ public final class ErrorTranslator {
         };
     }
 
-    private static StatusRuntimeException answer(StoreException.MembersRefused refused) {
-        return switch (refused.reason()) {
+    private static StatusRuntimeException answer(StoreException.MembersRejected rejected) {
+        return switch (rejected.reason()) {
             case NOT_FOUND -> EtcdError.MEMBER_NOT_FOUND.exception();
             case BAD_ADDRESS -> EtcdError.BAD_MEMBER_URLS.exception();
             case ADDRESS_TAKEN -> EtcdError.PEER_URL_EXISTS.exception();
@@ -73,7 +73,7 @@ public final class ErrorTranslator {
             case NOT_LEADER -> EtcdError.NOT_LEADER.exception();
             case UNAVAILABLE ->
                 Status.UNAVAILABLE
-                        .withDescription(EtcdError.UNHEALTHY.text() + ": " + refused.getMessage())
+                        .withDescription(EtcdError.UNHEALTHY.text() + ": " + rejected.getMessage())
                         .asRuntimeException();
         };
     }

@@ -51,7 +51,7 @@ public final class RequestAuthorizer {
     private String user(Caller caller) {
         if (!caller.token().isEmpty()) {
             return userOf.apply(caller.token())
-                    .orElseThrow(() -> new StoreException.AuthRefused(AuthProblem.INVALID_TOKEN));
+                    .orElseThrow(() -> new StoreException.AuthRejected(AuthProblem.INVALID_TOKEN));
         }
         return caller.commonName();
     }
@@ -81,7 +81,7 @@ public final class RequestAuthorizer {
 
         private Pass check(KeyRange range, boolean isWrite) {
             if (state.isEnabled()) {
-                refuseNobody();
+                rejectNobody();
                 if (!state.permits(user, range, isWrite)) {
                     throw denied();
                 }
@@ -92,26 +92,26 @@ public final class RequestAuthorizer {
         /** Any user, whatever its roles. */
         public Pass isAuthenticated() {
             if (state.isEnabled()) {
-                refuseNobody();
+                rejectNobody();
             }
             return this;
         }
 
-        private void refuseNobody() {
+        private void rejectNobody() {
             if (user.isEmpty()) {
-                throw new StoreException.AuthRefused(AuthProblem.USER_EMPTY);
+                throw new StoreException.AuthRejected(AuthProblem.USER_EMPTY);
             }
         }
 
-        private static StoreException.AuthRefused denied() {
-            return new StoreException.AuthRefused(AuthProblem.PERMISSION_DENIED);
+        private static StoreException.AuthRejected denied() {
+            return new StoreException.AuthRejected(AuthProblem.PERMISSION_DENIED);
         }
 
         public Pass isRoot() {
             if (state.isEnabled()) {
-                refuseNobody();
+                rejectNobody();
                 if (!state.users().containsKey(user)) {
-                    throw new StoreException.AuthRefused(AuthProblem.USER_NOT_FOUND);
+                    throw new StoreException.AuthRejected(AuthProblem.USER_NOT_FOUND);
                 }
                 if (!state.isRoot(user)) {
                     throw denied();

@@ -141,7 +141,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             gate.pass().isRootOr(request.getName());
             AuthUser user = current().users().get(request.getName());
             if (user == null) {
-                throw new StoreException.AuthRefused(AuthProblem.USER_NOT_FOUND);
+                throw new StoreException.AuthRejected(AuthProblem.USER_NOT_FOUND);
             }
             return AuthUserGetResponse.newBuilder()
                     .setHeader(headers.now())
@@ -216,7 +216,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             gate.pass().isRootOrHas(request.getRole());
             AuthRole role = current().roles().get(request.getRole());
             if (role == null) {
-                throw new StoreException.AuthRefused(AuthProblem.ROLE_NOT_FOUND);
+                throw new StoreException.AuthRejected(AuthProblem.ROLE_NOT_FOUND);
             }
             AuthRoleGetResponse.Builder built = AuthRoleGetResponse.newBuilder().setHeader(headers.now());
             role.permissions().forEach(permission -> built.addPerm(permission(permission)));

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 /** Converts etcd requests to store operations, and rejects malformed ones. Stateless. */
 final class KvRequests {
     /** etcd's default of {@code --max-txn-ops}. */
-    private static final int MOST_OPERATIONS = 128;
+    private static final int MAX_OPERATIONS = 128;
 
     private KvRequests() {}
 
     static Operation.Range range(RangeRequest request) {
-        refuseEmpty(request.getKey());
+        rejectEmpty(request.getKey());
         return new Operation.Range(
                 ProtoConverter.range(request.getKey(), request.getRangeEnd()),
                 new Revision(Math.max(0, request.getRevision())),
@@ -41,7 +41,7 @@ final class KvRequests {
                         request.getMaxCreateRevision()));
     }
 
-    private static void refuseEmpty(ByteString key) {
+    private static void rejectEmpty(ByteString key) {
         if (key.isEmpty()) {
             throw EtcdError.EMPTY_KEY.exception();
         }
@@ -68,7 +68,7 @@ final class KvRequests {
     }
 
     static Operation.Put put(PutRequest request) {
-        refuseEmpty(request.getKey());
+        rejectEmpty(request.getKey());
         if (request.getIgnoreValue() && !request.getValue().isEmpty()) {
             throw EtcdError.VALUE_PROVIDED.exception();
         }
@@ -85,13 +85,13 @@ final class KvRequests {
     }
 
     static Operation.DeleteRange delete(DeleteRangeRequest request) {
-        refuseEmpty(request.getKey());
+        rejectEmpty(request.getKey());
         return new Operation.DeleteRange(
                 ProtoConverter.range(request.getKey(), request.getRangeEnd()), request.getPrevKv());
     }
 
     static Operation.Txn txn(TxnRequest request) {
-        return txn(request, MOST_OPERATIONS);
+        return txn(request, MAX_OPERATIONS);
     }
 
     /** Returns true if it only reads local data. Comparisons need a linearizable read by the store. */
@@ -145,7 +145,7 @@ final class KvRequests {
     }
 
     private static Compare compare(io.etcd.jetcd.api.Compare request) {
-        refuseEmpty(request.getKey());
+        rejectEmpty(request.getKey());
         var range = ProtoConverter.range(request.getKey(), request.getRangeEnd());
         var relation = relation(request.getResult());
         return switch (request.getTarget()) {

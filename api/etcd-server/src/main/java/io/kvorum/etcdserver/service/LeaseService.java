@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
 
 /** etcd's Lease service. Thread-safe; calls block. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
-    private static final long MOST_SECONDS = 9_000_000_000L;
+    private static final long MAX_SECONDS = 9_000_000_000L;
 
     private final EmbeddedStore store;
     private final ResponseHeaders headers;
@@ -46,7 +46,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> caller) {
         UnaryCalls.answer(caller, () -> {
-            if (request.getTTL() > MOST_SECONDS) {
+            if (request.getTTL() > MAX_SECONDS) {
                 throw EtcdError.LEASE_TOO_LONG.exception();
             }
             LeaseId id = request.getID() == 0 ? fresh() : new LeaseId(request.getID());

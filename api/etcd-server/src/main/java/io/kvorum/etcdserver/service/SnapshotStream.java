@@ -32,17 +32,17 @@ public final class SnapshotStream {
     private static final Logger log = LoggerFactory.getLogger(SnapshotStream.class);
 
     /** More at a time would fill the disk with copies. */
-    private static final int MOST_AT_ONCE = 2;
+    private static final int MAX_AT_ONCE = 2;
 
     private static final int CHUNK_BYTES = 32 << 10;
     private static final int TRAILER_BYTES = 32;
-    private static final Duration CLIENT_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration CLIENT_TIMEOUT = Duration.ofMinutes(2);
     /** Disk space that must stay free for the store. */
     private static final long SPARE_BYTES = 64 << 20;
 
     private final EtcdBackend store;
     private final String version;
-    private final Semaphore turns = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore turns = new Semaphore(MAX_AT_ONCE);
 
     public SnapshotStream(EtcdBackend store, String version) {
         this.store = store;
@@ -142,9 +142,9 @@ public final class SnapshotStream {
     private static boolean awaitReady(ServerCallStreamObserver<SnapshotResponse> caller, Semaphore bell) {
         try {
             while (!caller.isReady() && !caller.isCancelled()) {
-                if (!bell.tryAcquire(CLIENT_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!bell.tryAcquire(CLIENT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     throw Status.ABORTED
-                            .withDescription("etcdserver: the snapshot was not taken for " + CLIENT_PATIENCE)
+                            .withDescription("etcdserver: the snapshot was not taken for " + CLIENT_TIMEOUT)
                             .asRuntimeException();
                 }
                 bell.drainPermits();

@@ -55,10 +55,10 @@ public final class ClientListener implements AutoCloseable {
     private static final int POOL_CHUNK_ORDER = 5;
 
     /** An API server has at most a few thousand open watches. */
-    private static final int MOST_CALLS_A_CONNECTION = 20_000;
+    private static final int MAX_CALLS_A_CONNECTION = 20_000;
 
     /** Limits rapid-reset attacks. */
-    private static final int MOST_RESETS = 5_000;
+    private static final int MAX_RESETS = 5_000;
 
     private static final int RESET_WINDOW_SECONDS = 10;
 
@@ -128,8 +128,8 @@ public final class ClientListener implements AutoCloseable {
                 .maxInboundMessageSize(config.maxRequestBytes() + GRPC_OVERHEAD_BYTES)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .flowControlWindow(1 << 20)
-                .maxConcurrentCallsPerConnection(MOST_CALLS_A_CONNECTION)
-                .maxRstFramesPerWindow(MOST_RESETS, RESET_WINDOW_SECONDS)
+                .maxConcurrentCallsPerConnection(MAX_CALLS_A_CONNECTION)
+                .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(callMetrics)
                 .intercept(new ResponseBudget(ResponseBudget.MAX_BYTES))
                 .intercept(new Caller.Desk(leader, needsCertificate()))

@@ -18,24 +18,23 @@ public final class LazyStartProxy implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ServerSocket door;
-    private final Duration patience;
+    private final Duration timeout;
     private final Supplier<InetSocketAddress> server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-    private LazyStartProxy(ServerSocket door, Duration patience, Supplier<InetSocketAddress> server) {
+    private LazyStartProxy(ServerSocket door, Duration timeout, Supplier<InetSocketAddress> server) {
         this.door = door;
-        this.patience = patience;
+        this.timeout = timeout;
         this.server = server;
     }
 
     /**
      * Starts listening.
      *
-     * @param patience timeout for a client's first byte; without it, a dead client would stay connected forever
+     * @param timeout timeout for a client's first byte; without it, a dead client would stay connected forever
      * @param server starts the server if necessary, and returns its address
      */
-    public static LazyStartProxy open(
-            InetSocketAddress address, Duration patience, Supplier<InetSocketAddress> server) {
+    public static LazyStartProxy open(InetSocketAddress address, Duration timeout, Supplier<InetSocketAddress> server) {
         try {
             var door = new ServerSocket();
             try {
@@ -45,7 +44,7 @@ public final class LazyStartProxy implements AutoCloseable {
                 door.close();
                 throw e;
             }
-            var port = new LazyStartProxy(door, patience, server);
+            var port = new LazyStartProxy(door, timeout, server);
             Thread.ofVirtual().name("etcd-door").start(port::accept);
             return port;
         } catch (IOException e) {
@@ -80,7 +79,7 @@ public final class LazyStartProxy implements AutoCloseable {
         try (client;
                 var behind = new Socket()) {
             // a port probe sends nothing and must not start the server
-            client.setSoTimeout((int) patience.toMillis());
+            client.setSoTimeout((int) timeout.toMillis());
             int first = client.getInputStream().read();
             if (first < 0 || door.isClosed()) {
                 return;

@@ -27,7 +27,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     /** The start of the HTTP/2 preface, which no HTTP/1.1 method shares. */
     private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
 
-    private static final int MOST_BODY_BYTES = 64 * 1024;
+    private static final int MAX_BODY_BYTES = 64 * 1024;
 
     private final Optional<SslContext> tls;
     private final HttpEndpoints pages;
@@ -77,7 +77,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
                         InternalProtocolNegotiationEvent.getDefault(), attributes(context)));
             } else {
                 context.pipeline().addAfter(context.name(), null, new HttpEndpointHandler(pages));
-                context.pipeline().addAfter(context.name(), null, new HttpObjectAggregator(MOST_BODY_BYTES));
+                context.pipeline().addAfter(context.name(), null, new HttpObjectAggregator(MAX_BODY_BYTES));
                 context.pipeline().addAfter(context.name(), null, new HttpServerCodec());
             }
             // The bytes read so far pass to the handler that was just added.

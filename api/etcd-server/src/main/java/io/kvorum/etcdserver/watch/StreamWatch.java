@@ -103,7 +103,7 @@ final class StreamWatch {
         int bytes = 0;
         for (Event event : events) {
             int size = event.getSerializedSize();
-            if (wantsFragments && part.getEventsCount() > 0 && bytes + size > messages.mostBytes()) {
+            if (wantsFragments && part.getEventsCount() > 0 && bytes + size > messages.maxBytes()) {
                 messages.responses().deliver(part.setFragment(true).build(), this::isOpen);
                 part = part(header);
                 bytes = 0;

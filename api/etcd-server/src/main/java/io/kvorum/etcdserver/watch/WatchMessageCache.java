@@ -9,27 +9,27 @@ import java.util.IdentityHashMap;
 
 /** Caches the protobuf events and headers that consecutive watches of a stream share. Used by the sender's thread. */
 final class WatchMessageCache {
-    private static final int MOST_KEPT = 64;
+    private static final int MAX_KEPT = 64;
 
     private final WatchResponses responses;
     private final ResponseHeaders headers;
-    private final int mostBytes;
+    private final int maxBytes;
     private final IdentityHashMap<io.kvorum.mvcc.Event, Event> kept = new IdentityHashMap<>();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
-    /** @param mostBytes the maximum size of a fragment's events */
-    WatchMessageCache(WatchResponses responses, ResponseHeaders headers, int mostBytes) {
+    /** @param maxBytes the maximum size of a fragment's events */
+    WatchMessageCache(WatchResponses responses, ResponseHeaders headers, int maxBytes) {
         this.responses = responses;
         this.headers = headers;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     WatchResponses responses() {
         return responses;
     }
 
-    int mostBytes() {
-        return mostBytes;
+    int maxBytes() {
+        return maxBytes;
     }
 
     ResponseHeader header(Revision revision) {
@@ -44,7 +44,7 @@ final class WatchMessageCache {
         if (known != null) {
             return known;
         }
-        if (kept.size() >= MOST_KEPT) {
+        if (kept.size() >= MAX_KEPT) {
             kept.clear();
         }
         Event made = ProtoConverter.event(event);

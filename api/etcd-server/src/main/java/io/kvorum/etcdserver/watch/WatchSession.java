@@ -79,9 +79,9 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     private void create(WatchCreateRequest request) {
         KeyRange range = range(request);
         Revision now = store.revision();
-        Optional<String> refusal = refusal(request, range);
-        if (refusal.isPresent()) {
-            output.responses().answer(refused(now, refusal.get()));
+        Optional<String> rejection = rejection(request, range);
+        if (rejection.isPresent()) {
+            output.responses().answer(rejected(now, rejection.get()));
             return;
         }
         long id = request.getWatchId() != 0 ? request.getWatchId() : freeId();
@@ -99,7 +99,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     }
 
     /** In etcd's words and order. */
-    private Optional<String> refusal(WatchCreateRequest request, KeyRange range) {
+    private Optional<String> rejection(WatchCreateRequest request, KeyRange range) {
         if (request.getStartRevision() < 0) {
             return Optional.of(EtcdError.COMPACTED.text());
         }
@@ -174,7 +174,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         return nextId++;
     }
 
-    private WatchResponse refused(Revision now, String reason) {
+    private WatchResponse rejected(Revision now, String reason) {
         return WatchResponse.newBuilder()
                 .setHeader(output.headers().at(now))
                 .setWatchId(ALL)

@@ -29,14 +29,14 @@ class StoreWatchesTest {
     private static final WatchRequest ALL = new WatchRequest(KeyRange.all(), new Revision(1), false);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EmbeddedStore store;
 
     @BeforeEach
     void open() {
         store = EmbeddedStore.open(
-                EngineConfig.in(folder.resolve("state")), new SingleMemberLog(), InstantSource.system());
+                EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), InstantSource.system());
     }
 
     @AfterEach
@@ -51,7 +51,7 @@ class StoreWatchesTest {
             public WatchStream watch(WatchRequest request) {
                 return new WatchStream() {
                     @Override
-                    public Optional<WatchBatch> next(Duration patience) {
+                    public Optional<WatchBatch> next(Duration timeout) {
                         return Optional.of(next.get());
                     }
 

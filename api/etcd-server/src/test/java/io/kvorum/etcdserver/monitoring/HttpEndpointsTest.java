@@ -43,7 +43,7 @@ class HttpEndpointsTest {
     private static final Path CURL = Path.of("/usr/bin/curl");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private TestKeys keys;
     private EtcdUnderTest.Ours ours;
@@ -51,8 +51,8 @@ class HttpEndpointsTest {
 
     @BeforeEach
     void open() {
-        keys = TestKeys.in(folder.resolve("keys"));
-        ours = new EtcdUnderTest.Ours(EngineConfig.in(folder.resolve("state")), keys, Duration.ofMinutes(10));
+        keys = TestKeys.in(directory.resolve("keys"));
+        ours = new EtcdUnderTest.Ours(EngineConfig.in(directory.resolve("state")), keys, Duration.ofMinutes(10));
         anybody = HttpClient.newBuilder()
                 .sslContext(Trust.clientContext(Pem.certificates(keys.ca()), null))
                 .build();
@@ -179,7 +179,7 @@ class HttpEndpointsTest {
 
     @Test
     void certificateOfAnotherCaIsRejected() throws Exception {
-        TestKeys others = TestKeys.in(folder.resolve("others"));
+        TestKeys others = TestKeys.in(directory.resolve("others"));
         var identity = new ReloadableKeyManager(new Identity(
                 Pem.keyPair(others.client().keyFile()).getPrivate(),
                 Pem.certificates(others.client().certificateFile())));

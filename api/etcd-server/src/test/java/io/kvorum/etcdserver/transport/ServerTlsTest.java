@@ -47,10 +47,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the TLS behaviour of the etcd port with each TLS library, in memory. */
 class ServerTlsTest {
-    private static final int MOST_STEPS = 1000;
+    private static final int MAX_STEPS = 1000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private CertificateAuthority authority;
     private Identity expired;
@@ -65,7 +65,7 @@ class ServerTlsTest {
     }
 
     private CertificateAuthority authority(String name, Instant at) {
-        return CertificateAuthority.openOrCreate(folder, name, name, InstantSource.fixed(at));
+        return CertificateAuthority.openOrCreate(directory, name, name, InstantSource.fixed(at));
     }
 
     private static Identity identity(CertificateAuthority by, String name) {
@@ -130,7 +130,7 @@ class ServerTlsTest {
         ByteBuffer heard = ByteBuffer.allocate(1 << 16);
         client.beginHandshake();
         server.beginHandshake();
-        for (int step = 0; step < MOST_STEPS && heard.position() < 2; step++) {
+        for (int step = 0; step < MAX_STEPS && heard.position() < 2; step++) {
             speak(client, toServer);
             hear(server, toServer, heard);
             speak(server, toClient);
@@ -218,9 +218,9 @@ class ServerTlsTest {
         KeyManager early = choosy(identity(authority, "early"));
         SSLContext trustsOldAlone = client(early);
         CertificateAuthority.Successor successor = authority.successor("next");
-        Path key = Files.writeString(folder.resolve("next.key"), successor.keyPem());
+        Path key = Files.writeString(directory.resolve("next.key"), successor.keyPem());
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        Files.writeString(folder.resolve("next.crt"), successor.certificatesPem());
+        Files.writeString(directory.resolve("next.crt"), successor.certificatesPem());
         authority = authority("next", Instant.now());
         serving.replace(identity(authority, "renewed"));
         SslContext context = server(provider);

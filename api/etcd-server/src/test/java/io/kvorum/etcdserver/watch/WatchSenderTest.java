@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class WatchSenderTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void anyFailureEndsTheStream() throws Exception {
         var failure = new IllegalStateException("the disk cannot be read");
         var heard = new CompletableFuture<RuntimeException>();
         try (EmbeddedStore store =
-                        EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system());
+                        EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system());
                 Watches<StreamWatch> group = store.watches()) {
             var courier = new WatchSender(
                     group,
@@ -72,7 +72,7 @@ final class WatchSenderTest {
     void aWatchDoesNotGoBackBehindTheRevisionItWasCreatedAt() throws Exception {
         var client = new Silent();
         try (EmbeddedStore store =
-                EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
+                EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system())) {
             var messages = new WatchMessageCache(
                     new WatchResponses(client, new WatchMetrics()),
                     new ResponseHeaders(new EmbeddedBackend(store), 1),

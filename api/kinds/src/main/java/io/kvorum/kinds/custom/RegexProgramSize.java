@@ -14,7 +14,7 @@ final class RegexProgramSize {
     static final long ENDLESS = 1_000_000_000;
 
     private static final int DEEPEST = 1_000;
-    private static final int MOST_DIGITS = 4;
+    private static final int MAX_DIGITS = 4;
     private static final Pattern REPETITION = Pattern.compile("\\{(\\d+)(?:,(\\d*))?}");
 
     private RegexProgramSize() {}
@@ -95,6 +95,6 @@ final class RegexProgramSize {
             return 1;
         }
         String most = numbers.group(2) == null || numbers.group(2).isEmpty() ? numbers.group(1) : numbers.group(2);
-        return most.length() > MOST_DIGITS ? ENDLESS : Math.max(1, Long.parseLong(most));
+        return most.length() > MAX_DIGITS ? ENDLESS : Math.max(1, Long.parseLong(most));
     }
 }

@@ -25,7 +25,7 @@ final class ValueRules {
     /** Upstream's path for an error that it attributes to no field. */
     static final ValidationPath NO_FIELD = new ValidationPath("<nil>");
 
-    private static final int MOST_PROBLEMS = 100;
+    private static final int MAX_PROBLEMS = 100;
 
     private final RegexCache patterns;
 
@@ -57,7 +57,7 @@ final class ValueRules {
     /** @param old null if there was no value, or it cannot be correlated */
     void check(JsonNode schema, Field field, @Nullable JsonNode old) {
         JsonNode value = valueOf(field);
-        if (!schema.isObject() || value.equals(old) || field.problems().count() >= MOST_PROBLEMS) {
+        if (!schema.isObject() || value.equals(old) || field.problems().count() >= MAX_PROBLEMS) {
             return;
         }
         type(schema, field);

@@ -28,7 +28,7 @@ public final class PolicyTypeCheck {
     /** The status field; {@code observedGeneration} identifies the spec that it describes. */
     public static final String FIELD = "typeChecking";
 
-    private static final int MOST_KINDS = 10;
+    private static final int MAX_KINDS = 10;
     private static final String FAILED = "compilation failed: ";
 
     private PolicyTypeCheck() {}
@@ -82,7 +82,7 @@ public final class PolicyTypeCheck {
                 .flatMap(rule -> matchedByRule(rule, catalogue))
                 .distinct()
                 .sorted(Comparator.comparing(type -> name(type.groupVersionKind())))
-                .limit(MOST_KINDS)
+                .limit(MAX_KINDS)
                 .toList();
     }
 

@@ -59,8 +59,8 @@ final class ChangeRing {
     }
 
     /** Drops the oldest changes until the rest fit; the newest one always stays. */
-    void shrinkTo(long mostBytes) {
-        while (bytes > mostBytes && next - first > 1) {
+    void shrinkTo(long maxBytes) {
+        while (bytes > maxBytes && next - first > 1) {
             dropOldest();
         }
     }

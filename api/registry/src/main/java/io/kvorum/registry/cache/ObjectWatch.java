@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A cursor into one resource's recent changes: no thread, no queue, nothing to close. Used by one thread. */
 public final class ObjectWatch {
-    private static final int MOST_AT_ONCE = 512;
+    private static final int MAX_AT_ONCE = 512;
 
     private final WatchCache owner;
     private final ResourceCache cache;
@@ -61,11 +61,11 @@ public final class ObjectWatch {
      * @return empty when nothing was to be seen in time
      * @throws io.kvorum.apimachinery.status.ApiException 410 when the watcher fell out of the recent changes
      */
-    public List<WatchEvent> next(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public List<WatchEvent> next(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             position = cache.await(watcher, epoch, position, deadline - System.nanoTime());
-            ResourceCache.Reading reading = cache.read(epoch, position, owner.upTo(), MOST_AT_ONCE);
+            ResourceCache.Reading reading = cache.read(epoch, position, owner.upTo(), MAX_AT_ONCE);
             position = reading.position();
             List<WatchEvent> seen = seen(reading.changes());
             delivered = delivered.isBefore(reading.upTo()) ? reading.upTo() : delivered;

@@ -364,14 +364,14 @@ final class ResourceCache {
     }
 
     /** Runs the load unless another thread does; then waits for that one. */
-    void loadOnce(Duration patience, Runnable load) {
+    void loadOnce(Duration timeout, Runnable load) {
         boolean isMine = locked(() -> {
             boolean free = !isBeingLoaded;
             isBeingLoaded = true;
             return free;
         });
         if (!isMine) {
-            awaitLoad(patience);
+            awaitLoad(timeout);
             return;
         }
         try {
@@ -385,8 +385,8 @@ final class ResourceCache {
         }
     }
 
-    private void awaitLoad(Duration patience) {
-        long nanos = patience.toNanos();
+    private void awaitLoad(Duration timeout) {
+        long nanos = timeout.toNanos();
         lock.lock();
         try {
             while (isBeingLoaded) {

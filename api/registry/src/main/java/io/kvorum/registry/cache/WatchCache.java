@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WatchCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchCache.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(200);
     private static final Duration LOAD_LIMIT = Duration.ofSeconds(30);
     /** A resource that is being loaded may cache so much even when others have used up the budget. */
@@ -178,8 +178,8 @@ public final class WatchCache implements AutoCloseable {
     }
 
     /** Waits until every change up to the revision is in the caches. */
-    public void await(Revision revision, Duration patience) {
-        long nanos = patience.toNanos();
+    public void await(Revision revision, Duration timeout) {
+        long nanos = timeout.toNanos();
         progressLock.lock();
         try {
             while (upTo.isBefore(revision)) {
@@ -288,7 +288,7 @@ public final class WatchCache implements AutoCloseable {
                 follow(stream);
             } catch (StoreException.Compacted e) {
                 LOG.atWarn().addKeyValue("reached", upTo).log("watch cache fell behind compaction, reloading");
-                beginAnew();
+                beginAgain();
             } catch (StoreException.Stopped e) {
                 isClosed = true;
                 caches.values().forEach(ResourceCache::close);
@@ -303,13 +303,13 @@ public final class WatchCache implements AutoCloseable {
                         .setCause(e)
                         .addKeyValue("reached", upTo)
                         .log("watch cache failed to apply a change, reloading");
-                beginAnew();
+                beginAgain();
                 pause();
             }
         }
     }
 
-    private void beginAnew() {
+    private void beginAgain() {
         caches.values().forEach(ResourceCache::reset);
         progress(store.status().revision());
     }
@@ -324,7 +324,7 @@ public final class WatchCache implements AutoCloseable {
 
     private void follow(WatchStream stream) throws InterruptedException {
         while (!isClosed) {
-            Optional<WatchBatch> batch = stream.next(PATIENCE);
+            Optional<WatchBatch> batch = stream.next(TIMEOUT);
             if (batch.isPresent()) {
                 hand(batch.get().events());
                 keepBudgets(batch.get().events());
@@ -352,7 +352,7 @@ public final class WatchCache implements AutoCloseable {
         long tolerated = Math.min(budget.totalBytes(), budget.valueBytes()) / 128;
         if (bytesSinceBudgetCheck > tolerated || System.nanoTime() - nextBudgetCheckNanos >= 0) {
             bytesSinceBudgetCheck = 0;
-            nextBudgetCheckNanos = System.nanoTime() + PATIENCE.toNanos();
+            nextBudgetCheckNanos = System.nanoTime() + TIMEOUT.toNanos();
             keepBudget();
             keepValueBudget();
         }

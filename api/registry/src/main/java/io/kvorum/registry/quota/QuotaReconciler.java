@@ -44,7 +44,7 @@ public final class QuotaReconciler implements AutoCloseable {
     }
 
     public void changed(ObjectPath path, ObjectNode next, ObjectNode old) {
-        if (quotas.isCountedAnew(path, next, old)) {
+        if (quotas.isCountedAgain(path, next, old)) {
             add(path.namespace());
         }
     }

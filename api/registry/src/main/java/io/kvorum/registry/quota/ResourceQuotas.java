@@ -155,7 +155,7 @@ public final class ResourceQuotas {
     }
 
     /** The same for a change. */
-    boolean isCountedAnew(ObjectPath path, ObjectNode next, ObjectNode old) {
+    boolean isCountedAgain(ObjectPath path, ObjectNode next, ObjectNode old) {
         GroupVersionResource resource = path.type().id();
         Instant now = clock.instant();
         return resource.equals(QUOTAS)
@@ -202,7 +202,7 @@ public final class ResourceQuotas {
             Quota quota = Quota.of(format().tree(stored));
             SortedMap<String, Quantity> more = increase(quota, resource, next, old);
             if (old == null || !more.isEmpty()) { // objects that predate the quota stay allowed
-                quota.complaint(resource, next).ifPresent(why -> refuse(path, why));
+                quota.complaint(resource, next).ifPresent(why -> reject(path, why));
             }
             if (more.isEmpty()) {
                 continue;
@@ -214,14 +214,14 @@ public final class ResourceQuotas {
             StoredObject present = transactions.read(stored.key(), Consistency.LINEARIZABLE);
             if (present != null) {
                 Quota recounted = recounted(present, path.namespace());
-                recounted.excess(more).ifPresent(why -> refuse(path, why));
+                recounted.excess(more).ifPresent(why -> reject(path, why));
                 charges.add(charge(present, recounted.with(more)));
             }
         }
         return charges;
     }
 
-    private static void refuse(ObjectPath path, String why) {
+    private static void reject(ObjectPath path, String why) {
         throw ApiException.forbidden(path.type().id(), path.name(), why);
     }
 

@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 /** A service CIDR. Its network address and IPv4 broadcast address are never allocated. Thread-safe. */
 public record ServiceRange(IpNetwork network) {
     /** More than this is never searched; upstream bounds an IPv6 range so too. */
-    private static final int MOST_BITS = 20;
+    private static final int MAX_BITS = 20;
 
     public static ServiceRange parse(String cidr) {
         return new ServiceRange(IpNetwork.parse(cidr));
@@ -14,7 +14,7 @@ public record ServiceRange(IpNetwork network) {
 
     /** Returns the number of allocatable addresses. */
     long size() {
-        int hostBits = Math.min(network.bits() - network.prefix(), MOST_BITS);
+        int hostBits = Math.min(network.bits() - network.prefix(), MAX_BITS);
         return (1L << hostBits) - (network.isIpv4() ? 2 : 1);
     }
 

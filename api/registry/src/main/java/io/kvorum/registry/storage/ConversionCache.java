@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An LRU cache of conversion webhook results, keyed by stored value. Thread-safe. */
 final class ConversionCache {
-    private final long mostBytes;
+    private final long maxBytes;
     private final Map<Bytes, Bytes> values = new LinkedHashMap<>(16, 0.75f, true);
     private long usedBytes;
 
-    ConversionCache(long mostBytes) {
-        this.mostBytes = mostBytes;
+    ConversionCache(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     synchronized @Nullable Bytes find(Bytes stored) {
@@ -23,7 +23,7 @@ final class ConversionCache {
         Bytes former = values.put(stored, converted);
         usedBytes += former == null ? size(stored, converted) : converted.length() - former.length();
         var oldest = values.entrySet().iterator();
-        while (usedBytes > mostBytes && oldest.hasNext()) {
+        while (usedBytes > maxBytes && oldest.hasNext()) {
             Map.Entry<Bytes, Bytes> each = oldest.next();
             usedBytes -= size(each.getKey(), each.getValue());
             oldest.remove();

@@ -43,8 +43,8 @@ public final class ObjectFormat {
     /** The cache limit for one webhook's conversions to one version. */
     private static final long KEPT_BYTES = 4 << 20;
 
-    private static final int MOST_AT_ONCE = 500;
-    private static final int MOST_BYTES_AT_ONCE = 1 << 20;
+    private static final int MAX_AT_ONCE = 500;
+    private static final int MAX_BYTES_AT_ONCE = 1 << 20;
 
     private final ResourceType type;
     private final Kind kind;
@@ -171,7 +171,7 @@ public final class ObjectFormat {
                 asked.add(value);
                 bytes += value.length();
             }
-            if (asked.size() == MOST_AT_ONCE || bytes >= MOST_BYTES_AT_ONCE) {
+            if (asked.size() == MAX_AT_ONCE || bytes >= MAX_BYTES_AT_ONCE) {
                 convert(asked, found);
                 asked.clear();
                 bytes = 0;

@@ -40,7 +40,7 @@ public final class ObjectReader {
      * The time that a read waits for a future revision (upstream's value), or for the latest revision after the leader failed. kubectl
      * often has a timeout of 5 s.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** An election takes less than this. Reads wait for a leader until it has been missing for this long. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
@@ -73,7 +73,7 @@ public final class ObjectReader {
         if (resourceVersion.isEmpty()) {
             staleSince = catchUp().staleSince();
         } else if (!resourceVersion.equals("0")) {
-            cache.await(revision(resourceVersion), PATIENCE);
+            cache.await(revision(resourceVersion), TIMEOUT);
         }
         try {
             StoredObject cached = cache.findCurrent(path.key());
@@ -108,7 +108,7 @@ public final class ObjectReader {
             return stale();
         }
         try {
-            return new Present(store.readBarrier(PATIENCE), null);
+            return new Present(store.readBarrier(TIMEOUT), null);
         } catch (StoreException.NoQuorum e) {
             return stale();
         }
@@ -136,7 +136,7 @@ public final class ObjectReader {
                         && !isAnything);
         if (isExact) {
             Revision at = revision(version);
-            cache.await(at, PATIENCE);
+            cache.await(at, TIMEOUT);
             return fromStore(type, options, at, range(type, options.namespace()).start(), null);
         }
         Instant staleSince = null;
@@ -145,14 +145,14 @@ public final class ObjectReader {
             staleSince = present.staleSince();
             cache.await(present.revision(), CACHE_LAG);
         } else if (!isAnything) {
-            cache.await(revision(version), PATIENCE);
+            cache.await(revision(version), TIMEOUT);
         }
         return fromCache(type, isAnything ? options.page(0, "") : options, staleSince);
     }
 
-    public boolean awaitVersion(String resourceVersion, Duration patience) {
+    public boolean awaitVersion(String resourceVersion, Duration timeout) {
         try {
-            cache.await(resourceVersion.isEmpty() ? Revision.ZERO : revision(resourceVersion), patience);
+            cache.await(resourceVersion.isEmpty() ? Revision.ZERO : revision(resourceVersion), timeout);
             return true;
         } catch (ApiException e) {
             if (!e.status().reason().equals("Timeout")) {
@@ -339,7 +339,7 @@ public final class ObjectReader {
         if (version.isEmpty()) {
             cache.await(catchUp().revision(), CACHE_LAG);
         } else if (!isOpen) {
-            cache.await(revision(version), PATIENCE);
+            cache.await(revision(version), TIMEOUT);
         }
         boolean beginsWithObjects = switch (options.initialEvents()) {
             case AS_THE_VERSION_SAYS -> isOpen;

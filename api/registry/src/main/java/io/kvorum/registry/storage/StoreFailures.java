@@ -76,8 +76,8 @@ public final class StoreFailures {
             case StoreException.LeaseNotFound _ -> ApiException.internal(what);
             case StoreException.LeaseExists _ -> ApiException.internal(what);
             case StoreException.Corrupt _ -> ApiException.internal("etcdserver: " + what);
-            case StoreException.AuthRefused _ -> ApiException.internal(what);
-            case StoreException.MembersRefused _ -> ApiException.internal(what);
+            case StoreException.AuthRejected _ -> ApiException.internal(what);
+            case StoreException.MembersRejected _ -> ApiException.internal(what);
         };
     }
 }

@@ -31,14 +31,15 @@ class ValueEncryptionTest {
     private static final Key AGREEMENT = Key.of("/agreement");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private EmbeddedStore store;
     private Cluster cluster;
 
     @BeforeEach
     void open() {
-        store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.fixed(Instant.EPOCH));
+        store = EmbeddedStore.open(
+                EngineConfig.in(directory), new SingleMemberLog(), InstantSource.fixed(Instant.EPOCH));
         cluster = new Cluster(store, Cluster.sealedBy(new Stamp()));
     }
 

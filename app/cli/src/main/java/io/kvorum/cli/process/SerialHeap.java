@@ -16,7 +16,7 @@ import javax.management.NotificationEmitter;
  */
 final class SerialHeap implements HeapSizeController.Heap {
     private static final String LEAST_FREE = "MinHeapFreeRatio";
-    private static final String MOST_FREE = "MaxHeapFreeRatio";
+    private static final String MAX_FREE = "MaxHeapFreeRatio";
     /** In percent, because the surviving size varies between collections. */
     private static final int MARGIN = 5;
 
@@ -27,14 +27,14 @@ final class SerialHeap implements HeapSizeController.Heap {
     private final GarbageCollectorMXBean young;
     private final HotSpotDiagnosticMXBean options;
     private final int leastFree;
-    private final int mostFree;
+    private final int maxFree;
 
     private SerialHeap(MemoryPoolMXBean old, GarbageCollectorMXBean young, HotSpotDiagnosticMXBean options) {
         this.old = old;
         this.young = young;
         this.options = options;
         leastFree = (int) number(LEAST_FREE);
-        mostFree = (int) number(MOST_FREE);
+        maxFree = (int) number(MAX_FREE);
     }
 
     static Optional<HeapSizeController.Heap> ofThisProcess() {
@@ -90,7 +90,7 @@ final class SerialHeap implements HeapSizeController.Heap {
         int free = isYoungLarge ? freeForLargeYoung() : 0;
         // The minimum must never exceed the maximum.
         set(LEAST_FREE, 0);
-        set(MOST_FREE, Math.max(free + 1, mostFree));
+        set(MAX_FREE, Math.max(free + 1, maxFree));
         set(LEAST_FREE, Math.max(free, leastFree));
         System.gc();
     }

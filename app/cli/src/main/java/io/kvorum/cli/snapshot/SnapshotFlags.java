@@ -38,7 +38,7 @@ final class SnapshotFlags {
             names = {"--dir", "--etcd-snapshot-dir"},
             paramLabel = "DIR",
             description = "Snapshot directory (default: the server's setting).")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -91,8 +91,8 @@ final class SnapshotFlags {
     /** Builds a request that includes the snapshot directory, if one is set. */
     ObjectNode request(String operation) {
         ObjectNode request = JsonMapper.shared().createObjectNode().put("operation", operation);
-        if (folder != null) {
-            request.put("dir", folder.toAbsolutePath().toString());
+        if (directory != null) {
+            request.put("dir", directory.toAbsolutePath().toString());
         }
         ObjectNode bucket = request.putObject("s3");
         if (isForS3 != null) {
@@ -120,7 +120,7 @@ final class SnapshotFlags {
 
     /** Returns the snapshots on this host, without contacting a server. */
     LocalSnapshots local(PrintWriter err) {
-        Path place = folder == null ? dataDir.resolve("server/db/snapshots") : folder;
+        Path place = directory == null ? dataDir.resolve("server/db/snapshots") : directory;
         return new LocalSnapshots(place, err::println);
     }
 
@@ -137,16 +137,16 @@ final class SnapshotFlags {
         var files = new ConfigurationFiles(NodeSettings.CONFIG_FILE);
         S3Options options =
                 SnapshotSettingsReader.s3(files, config, System.getenv()).under(S3Options.of(s3.given()));
-        Path folder = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
-        return ResolvedSnapshot.inBucket(new BucketDownload(options, err::println), text, folder);
+        Path directory = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
+        return ResolvedSnapshot.inBucket(new BucketDownload(options, err::println), text, directory);
     }
 
     /** Like {@link LocalSnapshots#inspect}, for a local or S3 snapshot. If the command line has a token, only that token is checked. */
     JsonNode inspect(ResolvedSnapshot found, PrintWriter err) {
-        Path folder = dataDir.resolve("server");
+        Path directory = dataDir.resolve("server");
         boolean isTyped = command.commandLine().getParseResult().hasMatchedOption("--token");
         TokenSelection wanted =
-                isTyped ? TokenSelection.exactly(folder, token()) : TokenSelection.ofSettings(folder, token());
+                isTyped ? TokenSelection.exactly(directory, token()) : TokenSelection.ofSettings(directory, token());
         return local(err).inspect(found.file(), wanted).put("file", found.place());
     }
 

@@ -76,7 +76,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
                     .write(
                             Path.of(result.path("file").asString("")),
                             flags.tokenText(),
-                            BundleRestore.folders(NodeSettings.CONFIG_FILE, flags.dataDir()),
+                            BundleRestore.directories(NodeSettings.CONFIG_FILE, flags.dataDir()),
                             closing.get());
             out.println("Bundle " + bundle + " written.");
         }

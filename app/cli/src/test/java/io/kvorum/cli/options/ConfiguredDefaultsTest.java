@@ -16,10 +16,10 @@ import picocli.CommandLine.Model.OptionSpec;
 
 final class ConfiguredDefaultsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ConfiguredDefaults of(String configuration, Map<String, String> environment) throws IOException {
-        Path file = Files.writeString(folder.resolve("config.yaml"), configuration);
+        Path file = Files.writeString(directory.resolve("config.yaml"), configuration);
         return new ConfiguredDefaults(
                 environment,
                 () -> Settings.merge(OptionTable.server(), List.of(), environment, new ConfigurationFiles(file)));

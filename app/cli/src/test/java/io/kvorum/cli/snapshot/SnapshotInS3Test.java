@@ -37,7 +37,7 @@ class SnapshotInS3Test {
     private static final String NEW = "on-demand-h1-1770000900";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** By object key. */
     private final SortedMap<String, byte[]> objects = new TreeMap<>();
@@ -61,7 +61,7 @@ class SnapshotInS3Test {
     }
 
     private byte[] snapshot(String name, String... keys) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         SnapshotWriter.write(file, (which, visitor) -> {
             for (int i = 0; which == EtcdBucket.KEY && i < keys.length; i++) {
                 var at = new Revision(i + 2);
@@ -95,11 +95,11 @@ class SnapshotInS3Test {
 
     private Said run(String command, String... more) throws IOException {
         Path config = Files.writeString(
-                folder.resolve("config.yaml"),
+                directory.resolve("config.yaml"),
                 "etcd-s3-folder: edge/site-01\netcd-s3-bucket: backups\netcd-s3-insecure: true\netcd-s3-endpoint: 127.0.0.1:%d\n"
                         .formatted(bucket.getAddress().getPort()));
         List<String> arguments = new ArrayList<>(List.of("etcd-snapshot", command));
-        arguments.addAll(List.of("--config", config.toString(), "--data-dir", folder.toString()));
+        arguments.addAll(List.of("--config", config.toString(), "--data-dir", directory.toString()));
         arguments.addAll(List.of("--etcd-s3-access-key", "AKIDTEST", "--etcd-s3-secret-key", "a-secret-key-for-tests"));
         arguments.addAll(List.of(more));
         var out = new StringWriter();
@@ -136,7 +136,7 @@ class SnapshotInS3Test {
 
     @Test
     void aFileAndACopyInTheBucketCanBeCompared() throws IOException {
-        String local = folder.resolve("old").toString();
+        String local = directory.resolve("old").toString();
 
         assertThat(run("diff", "--etcd-s3", local, OLD).exitCode()).isZero();
         Said differing = run("diff", "--etcd-s3", local, NEW);

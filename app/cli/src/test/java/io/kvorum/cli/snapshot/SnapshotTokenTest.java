@@ -27,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotTokenTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void createSnapshotOfTheLocalCluster() throws IOException {
-        Path server = Files.createDirectory(folder.resolve("server"));
+        Path server = Files.createDirectory(directory.resolve("server"));
         Files.writeString(server.resolve("token"), "present\n");
         String sealed = BootstrapCipher.encrypt("present", "{}".getBytes(StandardCharsets.UTF_8));
-        SnapshotWriter.write(folder.resolve("saved"), (bucket, visitor) -> {
+        SnapshotWriter.write(directory.resolve("saved"), (bucket, visitor) -> {
             if (bucket == EtcdBucket.KEY) {
                 var at = new Revision(2);
                 Key key = Key.of(BootstrapCipher.storageKey("present"));
@@ -54,9 +54,9 @@ class SnapshotTokenTest {
     }
 
     private int verify(String... token) {
-        var arguments = new ArrayList<>(List.of("etcd-snapshot", "verify", "--data-dir", folder.toString()));
+        var arguments = new ArrayList<>(List.of("etcd-snapshot", "verify", "--data-dir", directory.toString()));
         arguments.addAll(List.of(token));
-        arguments.add(folder.resolve("saved").toString());
+        arguments.add(directory.resolve("saved").toString());
         var said = new PrintWriter(new StringWriter());
         return Main.commandLine().setOut(said).setErr(said).execute(arguments.toArray(String[]::new));
     }

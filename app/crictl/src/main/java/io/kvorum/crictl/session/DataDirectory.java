@@ -29,8 +29,8 @@ public final class DataDirectory {
             String text = Files.readString(config);
             if (text.contains("data-dir")
                     && new Load(LoadSettings.builder().build()).loadFromString(text) instanceof Map<?, ?> settings
-                    && settings.get("data-dir") instanceof String folder) {
-                return Path.of(folder);
+                    && settings.get("data-dir") instanceof String directory) {
+                return Path.of(directory);
             }
             return USUAL;
         } catch (IOException | YamlEngineException unreadable) {

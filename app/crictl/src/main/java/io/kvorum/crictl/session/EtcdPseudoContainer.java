@@ -38,7 +38,7 @@ public final class EtcdPseudoContainer {
     public static final String IMAGE = "kvorum-etcd";
 
     private static final int CLIENT_PORT = 2379;
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String INSIDE = "etcd runs inside the server's process";
     private static final String SUFFIX = "-[0-9a-f]{8}$";
 
@@ -55,22 +55,22 @@ public final class EtcdPseudoContainer {
     }
 
     /** The etcd in this data directory; empty if there is none or the user cannot read it. */
-    public static Optional<EtcdPseudoContainer> find(Path dataFolder) {
-        return find(dataFolder, CLIENT_PORT);
+    public static Optional<EtcdPseudoContainer> find(Path dataDirectory) {
+        return find(dataDirectory, CLIENT_PORT);
     }
 
-    static Optional<EtcdPseudoContainer> find(Path dataFolder, int port) {
-        Path tls = dataFolder.resolve("server/tls/etcd");
-        Path ofMember = dataFolder.resolve("server/db/etcd/name");
+    static Optional<EtcdPseudoContainer> find(Path dataDirectory, int port) {
+        Path tls = dataDirectory.resolve("server/tls/etcd");
+        Path ofMember = dataDirectory.resolve("server/db/etcd/name");
         // a server on SQLite also serves the etcd API
-        Path name = Files.isReadable(ofMember) ? ofMember : dataFolder.resolve("server/db/server/name");
+        Path name = Files.isReadable(ofMember) ? ofMember : dataDirectory.resolve("server/db/server/name");
         if (!Files.isReadable(tls.resolve("client.key")) || !Files.isReadable(name)) {
             return Optional.empty();
         }
         try {
             Instant made = Files.getLastModifiedTime(name).toInstant();
             Optional<Instant> since = answers(port)
-                    ? Optional.of(ServerProcess.startOf(dataFolder).orElse(made))
+                    ? Optional.of(ServerProcess.startOf(dataDirectory).orElse(made))
                     : Optional.empty();
             return Optional.of(
                     new EtcdPseudoContainer(tls, Files.readString(name).strip(), since, since.orElse(made)));
@@ -81,7 +81,7 @@ public final class EtcdPseudoContainer {
 
     private static boolean answers(int port) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), (int) PATIENCE.toMillis());
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), (int) TIMEOUT.toMillis());
             return true;
         } catch (IOException silent) {
             return false;
@@ -224,7 +224,7 @@ public final class EtcdPseudoContainer {
     }
 
     /** The error for an operation that this container does not support. */
-    public Failure refusal(String act) {
+    public Failure rejection(String act) {
         return new Failure(
                 INSIDE + " and cannot be %s alone; stop the server instead: systemctl stop k3s".formatted(act));
     }

@@ -17,9 +17,9 @@ final class ServerProcess {
     private ServerProcess() {}
 
     /** The process's start time; empty if it is unknown. */
-    static Optional<Instant> startOf(Path dataFolder) {
+    static Optional<Instant> startOf(Path dataDirectory) {
         try {
-            String inode = String.valueOf(Files.getAttribute(dataFolder.resolve("lock"), "unix:ino"));
+            String inode = String.valueOf(Files.getAttribute(dataDirectory.resolve("lock"), "unix:ino"));
             return holder(Files.readAllLines(Path.of("/proc/locks")), inode)
                     .flatMap(ProcessHandle::of)
                     .flatMap(each -> each.info().startInstant());

@@ -30,10 +30,10 @@ final class LabHost implements AutoCloseable {
     }
 
     private final Path root = repository();
-    private final Path folder;
+    private final Path directory;
 
-    LabHost(Path folder) {
-        this.folder = folder;
+    LabHost(Path directory) {
+        this.directory = directory;
     }
 
     private static Path repository() {
@@ -58,7 +58,7 @@ final class LabHost implements AutoCloseable {
         // remove the leftovers of a killed run
         lab("", "down");
         lab("", "up", "1").orThrow();
-        String archive = folder.resolve("box.tar").toString();
+        String archive = directory.resolve("box.tar").toString();
         String tool = root.resolve("tests/lab/mkimage").toString();
         process("", List.of(tool, "--name", IMAGE, "--busybox", "--cmd", "sleep", "--cmd", "100000", "--out", archive))
                 .orThrow();
@@ -96,7 +96,7 @@ final class LabHost implements AutoCloseable {
                 "LAB_NAME=cricl",
                 "LAB_SUBNET=10.85.0",
                 "LAB_PAUSE=" + IMAGE,
-                "LAB_DIR=" + folder.resolve("lab"),
+                "LAB_DIR=" + directory.resolve("lab"),
                 root.resolve("tests/lab/lab").toString()));
         command.addAll(List.of(words));
         return process(input, command);

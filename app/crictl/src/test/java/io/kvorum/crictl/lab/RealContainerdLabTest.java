@@ -15,21 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 /** The container lifecycle on a real containerd. */
 class RealContainerdLabTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static LabHost host;
 
     @BeforeAll
     static void bringUp() throws IOException {
-        LabHost lab = new LabHost(folder);
+        LabHost lab = new LabHost(directory);
         String obstacle = lab.obstacle();
         assumeTrue(obstacle.isEmpty(), "no lab here: " + obstacle);
         host = lab;
         host.up();
-        Files.writeString(folder.resolve("pod.json"), """
+        Files.writeString(directory.resolve("pod.json"), """
                 {"metadata": {"name": "sand", "namespace": "test", "uid": "u1"}, "log_directory": "%s", "linux": {}}
-                """.formatted(folder));
-        Files.writeString(folder.resolve("box.json"), """
+                """.formatted(directory));
+        Files.writeString(directory.resolve("box.json"), """
                 {"metadata": {"name": "box"}, "image": {"image": "%s"}, "log_path": "box.log", "linux": {},
                  "command": ["sh", "-c", "echo hello; echo trouble >&2; exec sleep 100000"]}
                 """.formatted(LabHost.IMAGE));
@@ -44,8 +44,9 @@ class RealContainerdLabTest {
 
     @Test
     void aContainerIsCreatedInspectedAndRemoved() {
-        String pod = folder.resolve("pod.json").toString();
-        String id = host.crictl("run", "--no-pull", folder.resolve("box.json").toString(), pod)
+        String pod = directory.resolve("pod.json").toString();
+        String id = host.crictl(
+                        "run", "--no-pull", directory.resolve("box.json").toString(), pod)
                 .orThrow()
                 .strip();
 
@@ -68,7 +69,7 @@ class RealContainerdLabTest {
         assertThat(host.crictl("rm", id).err()).contains("is running, please stop it first");
         host.crictl("stop", id).orThrow();
         host.crictl("rm", id).orThrow();
-        assertThat(folder.resolve("box.log")).doesNotExist();
+        assertThat(directory.resolve("box.log")).doesNotExist();
         String podId = host.crictl("pods", "-q", "--name", "sand").orThrow().strip();
         assertThat(host.crictl("rmp", "-f", podId).orThrow())
                 .isEqualTo("Stopped sandbox %s\nRemoved sandbox %s\n".formatted(podId, podId));

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EtcdPseudoContainerTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void fill() throws Exception {
-        Files.createDirectories(folder.resolve("server/db/etcd"));
-        Files.createDirectories(folder.resolve("server/tls/etcd"));
-        Files.writeString(folder.resolve("server/db/etcd/name"), "n1-0123abcd\n");
-        Files.writeString(folder.resolve("server/tls/etcd/client.key"), "key");
+        Files.createDirectories(directory.resolve("server/db/etcd"));
+        Files.createDirectories(directory.resolve("server/tls/etcd"));
+        Files.writeString(directory.resolve("server/db/etcd/name"), "n1-0123abcd\n");
+        Files.writeString(directory.resolve("server/tls/etcd/client.key"), "key");
     }
 
     @Test
@@ -31,13 +31,13 @@ class EtcdPseudoContainerTest {
         int port;
         try (ServerSocket door = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             port = door.getLocalPort();
-            assertThat(EtcdPseudoContainer.find(folder, port)
+            assertThat(EtcdPseudoContainer.find(directory, port)
                             .orElseThrow()
                             .container()
                             .getState())
                     .isEqualTo(ContainerState.CONTAINER_RUNNING);
         }
-        assertThat(EtcdPseudoContainer.find(folder, port)
+        assertThat(EtcdPseudoContainer.find(directory, port)
                         .orElseThrow()
                         .container()
                         .getState())
@@ -46,8 +46,8 @@ class EtcdPseudoContainerTest {
 
     @Test
     void theServersCertificatesAreUsedUnlessTheCallerNamesOthers() {
-        EtcdPseudoContainer etcd = EtcdPseudoContainer.find(folder, 1).orElseThrow();
-        Path tls = folder.resolve("server/tls/etcd");
+        EtcdPseudoContainer etcd = EtcdPseudoContainer.find(directory, 1).orElseThrow();
+        Path tls = directory.resolve("server/tls/etcd");
 
         assertThat(etcd.preset(Map.of("HOME", "/root")))
                 .containsEntry("HOME", "/root")

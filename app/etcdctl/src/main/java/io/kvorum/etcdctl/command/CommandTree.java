@@ -124,8 +124,8 @@ public final class CommandTree {
                 members(group).forEach((name, maker) -> {
                     CommandLine act = new CommandLine(maker.apply(session));
                     // the command is rejected before its flags are validated
-                    boolean refuses = group == CommandGroup.SNAPSHOT && name.equals("restore");
-                    under.addSubcommand(name, act.setUnmatchedArgumentsAllowed(refuses));
+                    boolean rejects = group == CommandGroup.SNAPSHOT && name.equals("restore");
+                    under.addSubcommand(name, act.setUnmatchedArgumentsAllowed(rejects));
                 });
                 line.addSubcommand(group.label(), under);
             }

@@ -107,7 +107,7 @@ public final class EtcdConnection implements AutoCloseable {
     /** Like {@link #reachable}, but prefers lightweight connections while an endpoint accepts them. */
     private Channel quick(long end) {
         for (int i = 0; i < endpoints.size() && isQuick; i++) {
-            var channel = endpoints.get(preferred).quick(patience(end));
+            var channel = endpoints.get(preferred).quick(timeout(end));
             if (channel.isPresent()) {
                 return authenticated(channel.get());
             }
@@ -121,7 +121,7 @@ public final class EtcdConnection implements AutoCloseable {
         while (System.nanoTime() - end < 0) {
             for (int i = 0; i < endpoints.size(); i++) {
                 ManagedChannel channel = endpoints.get(preferred).channel();
-                if (connected(channel, patience(end))) {
+                if (connected(channel, timeout(end))) {
                     return authenticated(channel);
                 }
                 preferred = (preferred + 1) % endpoints.size();
@@ -132,9 +132,9 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     /** The deadline for trying one endpoint. The only endpoint gets all the time, because the host may be slow. */
-    private long patience(long end) {
-        long patience = System.nanoTime() + settings.dialTimeout().toNanos();
-        return endpoints.size() == 1 || patience - end > 0 ? end : patience;
+    private long timeout(long end) {
+        long timeout = System.nanoTime() + settings.dialTimeout().toNanos();
+        return endpoints.size() == 1 || timeout - end > 0 ? end : timeout;
     }
 
     private static boolean connected(ManagedChannel channel, long end) {

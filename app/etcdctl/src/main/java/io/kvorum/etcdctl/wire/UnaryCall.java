@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** One call on a claimed {@link UnaryConnection}. It runs synchronously when the caller half-closes it. */
 final class UnaryCall<Q, A> extends ClientCall<Q, A> {
     private static final long FOR_EVER = TimeUnit.DAYS.toNanos(10_000);
-    private static final int MOST_MILLISECONDS = 99_999_999; // eight digits
+    private static final int MAX_MILLISECONDS = 99_999_999; // eight digits
     private static final List<byte[]> ALWAYS = List.of(
             "te".getBytes(US_ASCII),
             "trailers".getBytes(US_ASCII),
@@ -110,7 +110,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
         if (deadline != null) {
             all.add("grpc-timeout".getBytes(US_ASCII));
             // Rounded up, so that the server does not time out first.
-            long milliseconds = Math.clamp(Math.ceilDiv(left, 1_000_000L), 1, MOST_MILLISECONDS);
+            long milliseconds = Math.clamp(Math.ceilDiv(left, 1_000_000L), 1, MAX_MILLISECONDS);
             all.add((milliseconds + "m").getBytes(US_ASCII));
         }
         all.addAll(List.of(InternalMetadata.serialize(headers)));

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** The equivalent of {@link UnaryChannel} for a gRPC server on a Unix socket. */
 public final class UnixChannel extends Channel implements AutoCloseable {
     private static final String AUTHORITY = "localhost";
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final UnaryConnection connection;
     private final UnaryChannel channel;
@@ -34,7 +34,7 @@ public final class UnixChannel extends Channel implements AutoCloseable {
 
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-        return connection.isAlive(System.nanoTime() + PATIENCE_NANOS)
+        return connection.isAlive(System.nanoTime() + TIMEOUT_NANOS)
                 ? channel.newCall(method, options)
                 : others.newCall(method, options);
     }

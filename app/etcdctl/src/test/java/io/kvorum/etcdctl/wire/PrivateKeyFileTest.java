@@ -12,11 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PrivateKeyFileTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aSec1EllipticCurveKeyIsRead() throws Exception {
-        Path file = folder.resolve("client.key");
+        Path file = directory.resolve("client.key");
         Files.writeString(file, """
                 -----BEGIN EC PRIVATE KEY-----
                 MHcCAQEEIBi4lbUBA/Lryv2D+OaQNoJzmw7v+ugvIot4LYkZElswoAoGCCqGSM49
@@ -30,7 +30,7 @@ class PrivateKeyFileTest {
 
     @Test
     void aFileWithoutAKeyIsRejected() throws Exception {
-        Path file = Files.writeString(folder.resolve("client.key"), "nothing");
+        Path file = Files.writeString(directory.resolve("client.key"), "nothing");
 
         assertThatThrownBy(() -> PrivateKeyFile.read(file))
                 .isInstanceOf(InvalidKeySpecException.class)

@@ -30,13 +30,13 @@ class ServerTrustManagerTest {
     private static final List<String> NAMES = List.of("127.0.0.1", "etcd.example", "*.shop.example", "etcd1");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private CertificateAuthority authority;
 
     @BeforeEach
     void makeAuthority() {
-        authority = CertificateAuthority.openOrCreate(folder, "ca", "etcd-server-ca", InstantSource.system());
+        authority = CertificateAuthority.openOrCreate(directory, "ca", "etcd-server-ca", InstantSource.system());
     }
 
     @Test
@@ -51,7 +51,7 @@ class ServerTrustManagerTest {
     @Test
     void aServerWithAnotherNameOrCaIsRejected() {
         Identity server = authority.issue(LeafProfile.server("etcd", NAMES));
-        Identity foreign = CertificateAuthority.openOrCreate(folder, "other", "other-ca", InstantSource.system())
+        Identity foreign = CertificateAuthority.openOrCreate(directory, "other", "other-ca", InstantSource.system())
                 .issue(LeafProfile.server("etcd", NAMES));
 
         for (String dialled : List.of("127.0.0.2", "example", "etcd2")) {
@@ -93,15 +93,15 @@ class ServerTrustManagerTest {
     private static void answer(ServerSocket door) {
         try (var socket = (SSLSocket) door.accept()) {
             socket.startHandshake();
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             // the client reports it too
         }
     }
 
     private ConnectionSettings settings() {
-        Duration patience = Duration.ofMinutes(1);
-        String authorities = folder.resolve("ca.crt").toString();
+        Duration timeout = Duration.ofMinutes(1);
+        String authorities = directory.resolve("ca.crt").toString();
         return new ConnectionSettings(
-                List.of(), authorities, "", "", false, true, patience, patience, patience, patience, Credentials.NONE);
+                List.of(), authorities, "", "", false, true, timeout, timeout, timeout, timeout, Credentials.NONE);
     }
 }

@@ -20,15 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TlsFilesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Go clients accept such a file, which K3s writes after a CA rotation. */
     @Test
     void additionalCasMayFollowTheChain() throws IOException {
         CertificateAuthority before =
-                CertificateAuthority.openOrCreate(folder, "ca", "etcd-server-ca", InstantSource.system());
+                CertificateAuthority.openOrCreate(directory, "ca", "etcd-server-ca", InstantSource.system());
         CertificateAuthority other =
-                CertificateAuthority.openOrCreate(folder, "other", "etcd-server-ca-2", InstantSource.system());
+                CertificateAuthority.openOrCreate(directory, "other", "etcd-server-ca-2", InstantSource.system());
         Identity leaf = before.issue(LeafProfile.client("root"));
         List<X509Certificate> file = new ArrayList<>(leaf.chain());
         file.add(other.certificate());
@@ -41,7 +41,7 @@ class TlsFilesTest {
     @Test
     void aFileWithoutACertificateIsRejected() throws IOException {
         CertificateAuthority authority =
-                CertificateAuthority.openOrCreate(folder, "ca", "etcd-server-ca", InstantSource.system());
+                CertificateAuthority.openOrCreate(directory, "ca", "etcd-server-ca", InstantSource.system());
         Identity leaf = authority.issue(LeafProfile.client("root"));
         ConnectionSettings settings = settings(List.of(), leaf);
 
@@ -49,8 +49,8 @@ class TlsFilesTest {
     }
 
     private ConnectionSettings settings(List<X509Certificate> file, Identity leaf) throws IOException {
-        Path certificate = folder.resolve("client.crt");
-        Path key = folder.resolve("client.key");
+        Path certificate = directory.resolve("client.crt");
+        Path key = directory.resolve("client.key");
         Files.writeString(certificate, file.isEmpty() ? "" : Pem.encode(file));
         Files.writeString(key, Pem.encode(leaf.key()));
         return new ConnectionSettings(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class UnaryChannelTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final CountDownLatch held = new CountDownLatch(1);
     private Server server;
@@ -70,8 +70,8 @@ final class UnaryChannelTest {
 
     private static Endpoint endpoint(int port) {
         var none = new Credentials("", "");
-        var settings = new ConnectionSettings(
-                List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);
+        var settings =
+                new ConnectionSettings(List.of(), "", "", "", false, false, TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, none);
         return new Endpoint("http://127.0.0.1:" + port, settings, null);
     }
 
@@ -82,7 +82,7 @@ final class UnaryChannelTest {
     }
 
     private KVGrpc.KVBlockingStub kv(Duration deadline) {
-        var channel = endpoint.quick(System.nanoTime() + PATIENCE.toNanos()).orElseThrow();
+        var channel = endpoint.quick(System.nanoTime() + TIMEOUT.toNanos()).orElseThrow();
         return KVGrpc.newBlockingStub(channel).withDeadlineAfter(deadline);
     }
 
@@ -97,7 +97,7 @@ final class UnaryChannelTest {
     void messagesLargerThanWindowsAndFramesArriveIntactInBothDirections() {
         for (int size : new int[] {0, 65_535, 5_000_000, 1}) {
             ByteString value = ByteString.copyFrom(new byte[size]);
-            assertThat(kv(PATIENCE).put(put("a", value)).getPrevKv().getValue()).isEqualTo(value);
+            assertThat(kv(TIMEOUT).put(put("a", value)).getPrevKv().getValue()).isEqualTo(value);
         }
     }
 
@@ -105,12 +105,12 @@ final class UnaryChannelTest {
     void anErrorKeepsItsMessageAndTheConnectionStaysUsable() {
         ByteString text = ByteString.copyFromUtf8("etcdserver: 100 % für nichts");
 
-        assertThatThrownBy(() -> kv(PATIENCE).put(put("fail", text)))
+        assertThatThrownBy(() -> kv(TIMEOUT).put(put("fail", text)))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, e -> {
                     assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
                     assertThat(e.getStatus().getDescription()).isEqualTo(text.toStringUtf8());
                 });
-        assertThat(kv(PATIENCE).put(put("a", text)).getPrevKv().getValue()).isEqualTo(text);
+        assertThat(kv(TIMEOUT).put(put("a", text)).getPrevKv().getValue()).isEqualTo(text);
     }
 
     @Test
@@ -119,13 +119,13 @@ final class UnaryChannelTest {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
-        assertThat(kv(PATIENCE).put(put("a", ByteString.EMPTY))).isNotNull();
+        assertThat(kv(TIMEOUT).put(put("a", ByteString.EMPTY))).isNotNull();
     }
 
     @Test
     void anInterruptCancelsACallAndConcurrentCallsSucceed() throws Exception {
         var outcome = new java.util.concurrent.CompletableFuture<Throwable>();
-        var stub = kv(PATIENCE);
+        var stub = kv(TIMEOUT);
         Thread caller = Thread.ofPlatform().start(() -> {
             try {
                 stub.put(put("hold", ByteString.EMPTY));
@@ -146,7 +146,7 @@ final class UnaryChannelTest {
     void aClosedPortYieldsNoUnaryChannel() throws Exception {
         try (Socket bound = new Socket()) { // prevents other processes from listening there
             bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            assertThat(endpoint(bound.getLocalPort()).quick(System.nanoTime() + PATIENCE.toNanos()))
+            assertThat(endpoint(bound.getLocalPort()).quick(System.nanoTime() + TIMEOUT.toNanos()))
                     .isEmpty();
         }
     }
@@ -161,19 +161,19 @@ final class UnaryChannelTest {
                     throw new UncheckedIOException(e);
                 }
             });
-            assertThat(endpoint(proxy.getLocalPort()).quick(System.nanoTime() + PATIENCE.toNanos()))
+            assertThat(endpoint(proxy.getLocalPort()).quick(System.nanoTime() + TIMEOUT.toNanos()))
                     .isEmpty();
         }
     }
 
     @Test
     void aServerThatStoppedSinceTheLastCallIsDetectedBeforeTheNext() throws Exception {
-        assertThat(kv(PATIENCE).put(put("a", ByteString.EMPTY))).isNotNull();
+        assertThat(kv(TIMEOUT).put(put("a", ByteString.EMPTY))).isNotNull();
 
         server.shutdownNow();
         assertThat(server.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
 
-        assertThat(endpoint.quick(System.nanoTime() + PATIENCE.toNanos())).isEmpty();
+        assertThat(endpoint.quick(System.nanoTime() + TIMEOUT.toNanos())).isEmpty();
     }
 
     @Test
@@ -188,8 +188,8 @@ final class UnaryChannelTest {
     @Test
     void anEndpointWithANonNumericPortIsRejected() {
         var none = new Credentials("", "");
-        var settings = new ConnectionSettings(
-                List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);
+        var settings =
+                new ConnectionSettings(List.of(), "", "", "", false, false, TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, none);
 
         assertThatThrownBy(() -> new Endpoint("http://127.0.0.1:client", settings, null))
                 .isInstanceOf(ConnectionException.class)

@@ -28,7 +28,7 @@ public record AgentConfig(
         }
     }
 
-    public Path agentFolder() {
+    public Path agentDirectory() {
         return dataDir.resolve("agent");
     }
 }

@@ -26,7 +26,7 @@ public final class AgentConfigReader {
         NodeSettings node = shared.node();
         int port = shared.balancerPort();
         boolean isVerbose = settings.isOn(NodeOptions.DEBUG);
-        settings.refuseIfProblematic();
+        settings.rejectIfProblematic();
         return new AgentConfig(
                 settings.get(NodeOptions.DATA_DIR).toAbsolutePath(),
                 Objects.requireNonNull(server),

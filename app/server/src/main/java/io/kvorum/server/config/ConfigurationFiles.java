@@ -36,12 +36,12 @@ public final class ConfigurationFiles {
         if (Files.exists(first)) {
             files.add(first);
         }
-        Path folder = first.resolveSibling(first.getFileName() + ".d");
-        if (Files.isDirectory(folder)) {
-            try (Stream<Path> entries = Files.list(folder)) {
+        Path directory = first.resolveSibling(first.getFileName() + ".d");
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> entries = Files.list(directory)) {
                 entries.filter(ConfigurationFiles::isYaml).sorted().forEach(files::add);
             } catch (IOException e) {
-                problems.add("cannot list %s: %s".formatted(folder, e.getMessage()));
+                problems.add("cannot list %s: %s".formatted(directory, e.getMessage()));
             }
         }
         return files;

@@ -212,11 +212,11 @@ public record ServerConfig(
         schedulerArguments = Map.copyOf(schedulerArguments);
     }
 
-    public Path serverFolder() {
+    public Path serverDirectory() {
         return dataDir.resolve("server");
     }
 
-    public Path agentFolder() {
+    public Path agentDirectory() {
         return dataDir.resolve("agent");
     }
 
@@ -226,7 +226,7 @@ public record ServerConfig(
 
     public ControlPlaneSettings controlPlane() {
         return new ControlPlaneSettings(
-                serverFolder(),
+                serverDirectory(),
                 node.name(),
                 new InetSocketAddress(node.address(), ControlPlaneSettings.PEER_PORT),
                 new InetSocketAddress(listener.advertiseAddress(), listener.advertisePort()),
@@ -238,8 +238,8 @@ public record ServerConfig(
     public DatastoreSettings datastoreSettings() {
         ControlPlaneSettings plane = controlPlane();
         return new DatastoreSettings(
-                serverFolder(),
-                agentFolder(),
+                serverDirectory(),
+                agentDirectory(),
                 node.name(),
                 plane.peer(),
                 datastore,
@@ -251,7 +251,7 @@ public record ServerConfig(
 
     public JoinSettings joinSettings() {
         return new JoinSettings(
-                serverFolder(), cluster.server(), tokens.token(), tokens.agentToken(), cluster.critical());
+                serverDirectory(), cluster.server(), tokens.token(), tokens.agentToken(), cluster.critical());
     }
 
     public Certificates.Settings certificates() {

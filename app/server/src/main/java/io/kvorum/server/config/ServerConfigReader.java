@@ -69,7 +69,7 @@ public final class ServerConfigReader {
     /** @throws ConfigurationProblems with all errors at once */
     public static ServerConfig read(Settings settings, HostInfo machine) {
         ServerConfig config = new ServerConfigReader(settings, machine).read();
-        settings.refuseIfProblematic();
+        settings.rejectIfProblematic();
         return config;
     }
 
@@ -121,14 +121,14 @@ public final class ServerConfigReader {
     }
 
     private Path localVolumes(Path dataDir) {
-        Path folder = settings.find(ServerOptions.DEFAULT_LOCAL_STORAGE_PATH)
+        Path directory = settings.find(ServerOptions.DEFAULT_LOCAL_STORAGE_PATH)
                 .orElse(dataDir.resolve("storage"))
                 .normalize();
-        if (!folder.isAbsolute() || folder.getNameCount() == 0) {
+        if (!directory.isAbsolute() || directory.getNameCount() == 0) {
             settings.problem("--default-local-storage-path must be an absolute path such as /data/volumes, not \"%s\""
-                    .formatted(folder));
+                    .formatted(directory));
         }
-        return folder;
+        return directory;
     }
 
     private DatastoreFlags datastore(Path dataDir) {

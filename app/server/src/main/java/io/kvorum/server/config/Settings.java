@@ -30,7 +30,7 @@ public final class Settings {
     }
 
     /**
-     * Merges all sources. Errors are collected until {@link #refuseIfProblematic}.
+     * Merges all sources. Errors are collected until {@link #rejectIfProblematic}.
      *
      * @param files reads the configuration files after {@code --config} is resolved
      */
@@ -136,7 +136,7 @@ public final class Settings {
     }
 
     /** @throws ConfigurationProblems with all errors at once, if there are any */
-    public void refuseIfProblematic() {
+    public void rejectIfProblematic() {
         if (!problems.isEmpty()) {
             throw new ConfigurationProblems(problems);
         }

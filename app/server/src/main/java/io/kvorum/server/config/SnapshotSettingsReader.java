@@ -21,7 +21,7 @@ public final class SnapshotSettingsReader {
 
     SnapshotSettings read() {
         Path own = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server/db/snapshots");
-        Path folder = settings.find(ServerOptions.ETCD_SNAPSHOT_DIR)
+        Path directory = settings.find(ServerOptions.ETCD_SNAPSHOT_DIR)
                 .map(Path::toAbsolutePath)
                 .orElse(own);
         String prefix = settings.get(ServerOptions.ETCD_SNAPSHOT_NAME);
@@ -34,8 +34,8 @@ public final class SnapshotSettingsReader {
                 prefix,
                 settings.get(ServerOptions.ETCD_SNAPSHOT_SCHEDULE_CRON),
                 settings.get(ServerOptions.ETCD_SNAPSHOT_RETENTION),
-                folder,
-                folder.equals(own),
+                directory,
+                directory.equals(own),
                 settings.isOn(ServerOptions.ETCD_SNAPSHOT_COMPRESS),
                 settings.isOn(ServerOptions.ETCD_S3),
                 s3());

@@ -39,8 +39,8 @@ public final class C2CompilerPriority {
         }
     }
 
-    private static List<Integer> threads(Path folder) {
-        try (Stream<Path> threads = Files.list(folder)) {
+    private static List<Integer> threads(Path directory) {
+        try (Stream<Path> threads = Files.list(directory)) {
             return threads.filter(C2CompilerPriority::isCompiler)
                     .map(thread -> Integer.valueOf(thread.getFileName().toString()))
                     .toList();

@@ -74,7 +74,7 @@ public final class Logging {
     }
 
     private static RollingFileAppender<ILoggingEvent> into(Path file, LoggerContext context) {
-        refuseUnwritable(file);
+        rejectUnwritable(file);
         var appender = new RollingFileAppender<ILoggingEvent>();
         appender.setContext(context);
         appender.setFile(file.toString());
@@ -96,7 +96,7 @@ public final class Logging {
         return appender;
     }
 
-    private static void refuseUnwritable(Path file) {
+    private static void rejectUnwritable(Path file) {
         try {
             Files.createDirectories(file.getParent());
             Files.writeString(file, "", StandardOpenOption.CREATE, StandardOpenOption.APPEND);

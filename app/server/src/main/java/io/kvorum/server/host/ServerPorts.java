@@ -20,12 +20,12 @@ public final class ServerPorts {
     private ServerPorts() {}
 
     /** Fails early, before any file is changed. The listener binds the port only when it is ready to serve. */
-    public static void refuseTaken(ServerConfig.Listener listener) {
+    public static void rejectTaken(ServerConfig.Listener listener) {
         PortProbe.requireFree(new InetSocketAddress(listener.bindAddress(), listener.port()));
     }
 
     /** Rejects a node IP that is not assigned to this host, because other nodes could not reach this server there. */
-    public static void refuseForeign(String nodeAddress) {
+    public static void rejectForeign(String nodeAddress) {
         try {
             PortProbe.bind(new InetSocketAddress(nodeAddress, 0));
         } catch (IOException e) {

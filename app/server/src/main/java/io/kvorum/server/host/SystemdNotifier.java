@@ -22,7 +22,7 @@ public final class SystemdNotifier {
     private static final int AF_UNIX = 1;
     private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
     private static final int PATH_OFFSET = 2;
-    private static final int MOST_PATH_BYTES = 107;
+    private static final int MAX_PATH_BYTES = 107;
     private static final Linker LINKER = Linker.nativeLinker();
 
     private final @Nullable String socket;
@@ -69,7 +69,7 @@ public final class SystemdNotifier {
 
     private static void send(String socket, String message) throws Throwable {
         byte[] path = socket.getBytes(StandardCharsets.UTF_8);
-        if (path.length > MOST_PATH_BYTES) {
+        if (path.length > MAX_PATH_BYTES) {
             throw new IllegalArgumentException("NOTIFY_SOCKET is too long for a socket address: " + socket);
         }
         if (path[0] == '@') {

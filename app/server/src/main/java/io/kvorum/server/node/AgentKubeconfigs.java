@@ -16,12 +16,12 @@ public final class AgentKubeconfigs {
     private AgentKubeconfigs() {}
 
     /** @param servers the URL through which this node reaches the servers */
-    public static void write(Path agentFolder, URI servers) {
+    public static void write(Path agentDirectory, URI servers) {
         FILES.forEach((file, leaf) ->
-                AtomicFile.write(agentFolder.resolve(file), text(agentFolder, servers, leaf), "rw-------"));
+                AtomicFile.write(agentDirectory.resolve(file), text(agentDirectory, servers, leaf), "rw-------"));
     }
 
-    private static String text(Path folder, URI servers, String leaf) {
+    private static String text(Path directory, URI servers, String leaf) {
         return """
                 apiVersion: v1
                 clusters:
@@ -44,6 +44,9 @@ public final class AgentKubeconfigs {
                     client-certificate: %s
                     client-key: %s
                 """.formatted(
-                servers, folder.resolve("server-ca.crt"), folder.resolve(leaf + ".crt"), folder.resolve(leaf + ".key"));
+                        servers,
+                        directory.resolve("server-ca.crt"),
+                        directory.resolve(leaf + ".crt"),
+                        directory.resolve(leaf + ".key"));
     }
 }

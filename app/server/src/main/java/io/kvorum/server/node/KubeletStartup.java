@@ -113,7 +113,7 @@ public final class KubeletStartup {
                         config.dataDir(),
                         config.node(),
                         network(
-                                        ResolvConfFiles.of(config.node().resolvConf(), config.agentFolder()),
+                                        ResolvConfFiles.of(config.node().resolvConf(), config.agentDirectory()),
                                         network.clusterDns(),
                                         network.clusterDomain(),
                                         network.clusterCidr().toString(),
@@ -225,7 +225,7 @@ public final class KubeletStartup {
     public static KubeletConfig.Door listener(ServerConfig config, ServerCertificates certificates) {
         NodeSettings node = config.node();
         var keys = certificates.live(
-                certificates.kubeletServing(node.name(), List.of(node.address()), config.agentFolder()));
+                certificates.kubeletServing(node.name(), List.of(node.address()), config.agentDirectory()));
         return listener(node, keys, Trust.in(certificates.clientAuthorities()));
     }
 

@@ -30,11 +30,11 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
     /**
      * Returns the file from {@code --resolv-conf}, or else the host's.
      *
-     * @param agentFolder receives a file with public name servers if pods cannot use any of the host's files
+     * @param agentDirectory receives a file with public name servers if pods cannot use any of the host's files
      */
-    public static ResolvConfFiles of(@Nullable Path given, Path agentFolder) {
+    public static ResolvConfFiles of(@Nullable Path given, Path agentDirectory) {
         return given == null
-                ? choose(MACHINE, agentFolder.resolve("etc/resolv.conf"))
+                ? choose(MACHINE, agentDirectory.resolve("etc/resolv.conf"))
                 : new ResolvConfFiles(given, given);
     }
 

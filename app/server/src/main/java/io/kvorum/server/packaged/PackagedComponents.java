@@ -31,8 +31,8 @@ public final class PackagedComponents {
     public void lead(ShutdownStack tasks, KubernetesClient client, Informers informers) {
         String host = config.node().name();
         if (isWanted(LocalStorage.NAME) && (!isSkipped(LocalStorage.NAME) || LocalStorage.isThere(client))) {
-            String folder = config.localVolumes().toString();
-            tasks.started(LocalStorage.NAME, new LocalStorage(client, informers, folder, host, clock))
+            String directory = config.localVolumes().toString();
+            tasks.started(LocalStorage.NAME, new LocalStorage(client, informers, directory, host, clock))
                     .start();
         }
         if (isWanted(ServiceLoadBalancer.NAME)) {
@@ -60,7 +60,7 @@ public final class PackagedComponents {
 
     /** Returns true if there is a K3s {@code .skip} file. A skipped component is not installed, but keeps running if it already is. */
     private boolean isSkipped(String name) {
-        return Files.exists(config.serverFolder().resolve("manifests").resolve(name + ".yaml.skip"));
+        return Files.exists(config.serverDirectory().resolve("manifests").resolve(name + ".yaml.skip"));
     }
 
     private LoadBalancerSettings offer() {

@@ -22,13 +22,13 @@ import java.util.function.Consumer;
 /** Restores a cluster from a bundle on a new host. The server is then started as usual. Not thread-safe. */
 public final class BundleRestore {
     private final Path configFile;
-    private final Path dataFolder;
+    private final Path dataDirectory;
     private final Map<String, String> environment;
 
     /** @param configFile such as {@code /etc/rancher/k3s/config.yaml} */
-    public BundleRestore(Path configFile, Path dataFolder, Map<String, String> environment) {
+    public BundleRestore(Path configFile, Path dataDirectory, Map<String, String> environment) {
         this.configFile = configFile;
-        this.dataFolder = dataFolder;
+        this.dataDirectory = dataDirectory;
         this.environment = new TreeMap<>(environment);
         // this host starts as the only server
         this.environment.remove("K3S_URL");
@@ -45,30 +45,31 @@ public final class BundleRestore {
     public String run(Path file, EnvelopeKey seal, InstantSource clock, Consumer<String> notes) {
         var bundle = new Bundle(file);
         BundleContent content = bundle.content(seal);
-        Path folder = dataFolder.resolve("server/db/snapshots");
-        Path snapshot = folder.resolve("from-" + file.getFileName() + ".db");
+        Path directory = dataDirectory.resolve("server/db/snapshots");
+        Path snapshot = directory.resolve("from-" + file.getFileName() + ".db");
         try {
-            Directories.createPrivate(folder);
+            Directories.createPrivate(directory);
         } catch (IOException e) {
             throw new SnapshotOperationFailed("cannot create the directory for %s: %s".formatted(snapshot, e), e);
         }
         bundle.extract(snapshot);
-        bundle.putFiles(content, folders(configFile, dataFolder), notes);
+        bundle.putFiles(content, directories(configFile, dataDirectory), notes);
         Settings settings = Settings.merge(
                 OptionTable.server(),
                 List.of(
                         "--cluster-reset",
                         "--cluster-reset-restore-path=" + snapshot,
                         "--token=" + content.token(),
-                        "--data-dir=" + dataFolder),
+                        "--data-dir=" + dataDirectory),
                 environment,
                 new ConfigurationFiles(configFile));
         return ServerReset.run(ServerConfigReader.read(settings, LocalHost.read()), clock, notes);
     }
 
     /** Returns the directories of a server's configuration and manifests. */
-    public static BundleContent.Folders folders(Path configFile, Path dataFolder) {
+    public static BundleContent.Directories directories(Path configFile, Path dataDirectory) {
         Path config = configFile.toAbsolutePath().getParent();
-        return new BundleContent.Folders(config == null ? configFile : config, dataFolder.resolve("server/manifests"));
+        return new BundleContent.Directories(
+                config == null ? configFile : config, dataDirectory.resolve("server/manifests"));
     }
 }

@@ -48,8 +48,8 @@ public final class EmbeddedEtcd implements ServerStore {
         this.clock = clock;
     }
 
-    private Path folder() {
-        return StoreOrigin.storeFolder(config.serverFolder());
+    private Path directory() {
+        return StoreOrigin.storeDirectory(config.serverDirectory());
     }
 
     @Override
@@ -57,12 +57,12 @@ public final class EmbeddedEtcd implements ServerStore {
         new DatastoreMigration(
                         config.datastoreSettings(),
                         clock,
-                        new RestoreDirectories(config.serverFolder(), config.agentFolder()))
+                        new RestoreDirectories(config.serverDirectory(), config.agentDirectory()))
                 .run();
-        origin = StoreOrigin.of(config.serverFolder(), config.cluster().joins());
+        origin = StoreOrigin.of(config.serverDirectory(), config.cluster().joins());
         join = origin == StoreOrigin.CLUSTER ? ServerJoin.prepare(config.joinSettings()) : null;
         MemberIdentity member =
-                MemberIdentity.ensure(folder(), config.node().name(), join == null ? null : join.clusterId());
+                MemberIdentity.ensure(directory(), config.node().name(), join == null ? null : join.clusterId());
         return ServerFiles.ensure(config, member, origin == StoreOrigin.NOTHING, clock);
     }
 
@@ -73,7 +73,7 @@ public final class EmbeddedEtcd implements ServerStore {
         EmbeddedStoreStartup.Opened opened = plane.openStore(files.names(), files.member(), origin);
         store = opened.store();
         // An interrupted reset may have updated only the log.
-        MemberIdentity member = files.member().movedTo(opened.log().clusterId(), folder());
+        MemberIdentity member = files.member().movedTo(opened.log().clusterId(), directory());
         String address = config.node().address();
         parts.started("member discovery", EmbeddedStoreStartup.search(config.controlPlane(), member, opened.log()));
         if (join != null) {
@@ -91,13 +91,13 @@ public final class EmbeddedEtcd implements ServerStore {
                                 files.names(),
                                 member),
                         store()));
-        return new EtcdMembership(config.serverFolder(), store(), member);
+        return new EtcdMembership(config.serverDirectory(), store(), member);
     }
 
     /** The other servers may still be down. This server then serves reads from its local data until they return. */
     private void awaitLeader() throws InterruptedException {
         if (EmbeddedStoreStartup.awaitLeader(store(), LEADER_LIMIT)) {
-            StoreOrigin.markVoted(folder());
+            StoreOrigin.markVoted(directory());
         } else {
             LOG.atWarn()
                     .addKeyValue("waited", LEADER_LIMIT)
@@ -123,8 +123,8 @@ public final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
-    public void refuseStopped() {
-        EmbeddedStoreStartup.refuseStopped(config.controlPlane(), store());
+    public void rejectStopped() {
+        EmbeddedStoreStartup.rejectStopped(config.controlPlane(), store());
     }
 
     @Override

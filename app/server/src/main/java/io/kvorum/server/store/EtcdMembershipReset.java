@@ -25,15 +25,15 @@ final class EtcdMembershipReset {
     private EtcdMembershipReset() {}
 
     static void run(ServerConfig config, InstantSource clock) {
-        Path folder = StoreOrigin.storeFolder(config.serverFolder());
-        if (!Files.exists(folder.resolve("member/wal"))) {
+        Path directory = StoreOrigin.storeDirectory(config.serverDirectory());
+        if (!Files.exists(directory.resolve("member/wal"))) {
             throw new OperatorError(
                     "no etcd data to reset in %s; to restore a snapshot, set --cluster-reset-restore-path"
-                            .formatted(folder));
+                            .formatted(directory));
         }
-        MemberIdentity member = MemberIdentity.ensure(folder, config.node().name(), null);
+        MemberIdentity member = MemberIdentity.ensure(directory, config.node().name(), null);
         long cluster = new SecureRandom().nextLong();
-        var certificates = ServerCertificates.open(config.serverFolder().resolve("tls"), clock);
+        var certificates = ServerCertificates.open(config.serverDirectory().resolve("tls"), clock);
         try {
             JRaftLog log = EmbeddedStoreStartup.log(
                     config.controlPlane(), certificates, SubjectAltNames.of(config, member), member, StoreOrigin.DISK);
@@ -43,7 +43,7 @@ final class EtcdMembershipReset {
         } catch (LogUnavailable | LogUnusable | LogCorrupt | BackendException e) {
             throw new OperatorError("cannot reset embedded etcd: " + e.getMessage(), e);
         }
-        member.movedTo(cluster, folder);
-        StoreOrigin.markVoted(folder);
+        member.movedTo(cluster, directory);
+        StoreOrigin.markVoted(directory);
     }
 }

@@ -74,13 +74,13 @@ public final class ExternalDatastore implements ServerStore {
         this.datastore = datastore;
         this.parts = parts;
         this.clock = clock;
-        this.changeOver = new MigrationRequest(config.serverFolder());
+        this.changeOver = new MigrationRequest(config.serverDirectory());
     }
 
     @Override
     public ServerFiles prepare() throws InterruptedException {
         if (!datastore.isShared()) {
-            config.controlPlane().refuseUnfitEtcdArguments();
+            config.controlPlane().rejectUnfitEtcdArguments();
         }
         deleteScratch();
         Store opened =
@@ -88,7 +88,7 @@ public final class ExternalDatastore implements ServerStore {
         store = opened;
         whenItAnswers(() -> verified(opened));
         if (opened instanceof SqlStore database) {
-            var note = new LastSeenChangeFile(config.serverFolder().resolve("db/server/newest-change"), database);
+            var note = new LastSeenChangeFile(config.serverDirectory().resolve("db/server/newest-change"), database);
             whenItAnswers(() -> {
                 note.confirm();
                 return note;
@@ -97,10 +97,10 @@ public final class ExternalDatastore implements ServerStore {
         }
         // K3s treats any file in db/etcd as a sign of embedded etcd.
         MemberIdentity self = MemberIdentity.ensure(
-                config.serverFolder().resolve("db/server"), config.node().name(), null);
-        var shared = new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder());
+                config.serverDirectory().resolve("db/server"), config.node().name(), null);
+        var shared = new SharedBootstrapData(opened, config.serverDirectory(), config.agentDirectory());
         ServerFiles files = whenItAnswers(() -> files(shared, self));
-        new DatastoreMarkerFile(config.serverFolder()).write(datastore);
+        new DatastoreMarkerFile(config.serverDirectory()).write(datastore);
         return files;
     }
 
@@ -108,8 +108,8 @@ public final class ExternalDatastore implements ServerStore {
         if (datastore.isShared()) {
             new MigrationGuard(opened, config.datastoreSettings()).rejectIfMigrated();
         }
-        if (!new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder()).exists()) {
-            new DatastoreMarkerFile(config.serverFolder()).rejectEmpty(datastore);
+        if (!new SharedBootstrapData(opened, config.serverDirectory(), config.agentDirectory()).exists()) {
+            new DatastoreMarkerFile(config.serverDirectory()).rejectEmpty(datastore);
         }
         return opened;
     }
@@ -155,7 +155,7 @@ public final class ExternalDatastore implements ServerStore {
         if (datastore.isShared()) {
             return new DatastoreMembership(store(), files.member(), null);
         }
-        ServerPorts.refuseForeign(config.node().address());
+        ServerPorts.rejectForeign(config.node().address());
         startEtcdShim(files);
         return new DatastoreMembership(
                 store(),
@@ -199,7 +199,7 @@ public final class ExternalDatastore implements ServerStore {
                 .findFirst()
                 .or(() -> changeOver.obstacle(
                         clock.instant(),
-                        config.serverFolder().resolve("db").toFile().getUsableSpace(),
+                        config.serverDirectory().resolve("db").toFile().getUsableSpace(),
                         sizeBytes()));
     }
 
@@ -237,7 +237,7 @@ public final class ExternalDatastore implements ServerStore {
 
     /** Returns the directory for incomplete snapshots, which is deleted at startup. */
     private Path scratch() {
-        return config.serverFolder().resolve("db/server/scratch");
+        return config.serverDirectory().resolve("db/server/scratch");
     }
 
     private void deleteScratch() {
@@ -270,10 +270,10 @@ public final class ExternalDatastore implements ServerStore {
 
     /** A stopped datastore, for example after a failed sync, needs a restart. An unreachable one recovers without it. */
     @Override
-    public void refuseStopped() {
+    public void rejectStopped() {
         if (store instanceof SqlStore database) {
             try {
-                database.refuseIfStopped();
+                database.rejectIfStopped();
             } catch (StoreException.Stopped e) {
                 throw new OperatorError(String.valueOf(e.getMessage()), e);
             }

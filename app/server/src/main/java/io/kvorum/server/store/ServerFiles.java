@@ -29,15 +29,15 @@ public record ServerFiles(
      * @param isNewCluster true if the datastore has never been written to
      */
     static ServerFiles ensure(ServerConfig config, MemberIdentity member, boolean isNewCluster, InstantSource clock) {
-        if (!Files.exists(config.serverFolder().resolve("tls/server-ca.crt"))) {
+        if (!Files.exists(config.serverDirectory().resolve("tls/server-ca.crt"))) {
             ClockCheck.await(clock, CLOCK_TIMEOUT);
         }
-        var certificates = ServerCertificates.begin(config.serverFolder().resolve("tls"), clock);
+        var certificates = ServerCertificates.begin(config.serverDirectory().resolve("tls"), clock);
         ServerToken token =
-                TokenFiles.ensure(config.serverFolder(), config.tokens().token(), certificates.serverCaPem());
-        TokenFiles.showForAgents(config.serverFolder(), config.tokens().agentToken(), token);
-        SecretsEncryption.OnDisk secretsKeys =
-                SecretsEncryption.read(config.serverFolder(), config.cluster().secretsEncryption(), isNewCluster);
+                TokenFiles.ensure(config.serverDirectory(), config.tokens().token(), certificates.serverCaPem());
+        TokenFiles.showForAgents(config.serverDirectory(), config.tokens().agentToken(), token);
+        SecretsEncryption.OnDisk secretsKeys = SecretsEncryption.read(
+                config.serverDirectory(), config.cluster().secretsEncryption(), isNewCluster);
         return new ServerFiles(certificates, token, secretsKeys, member, SubjectAltNames.of(config, member));
     }
 }

@@ -42,7 +42,7 @@ public interface ServerStore {
     }
 
     /** @throws io.kvorum.model.OperatorError if the datastore has stopped and no longer serves reads */
-    void refuseStopped();
+    void rejectStopped();
 
     /**
      * Returns the component that serves snapshot requests.

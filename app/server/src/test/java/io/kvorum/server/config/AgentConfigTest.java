@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AgentConfigTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void serverAndTokenComeFromFlags() {
@@ -30,7 +30,7 @@ class AgentConfigTest {
 
     @Test
     void serverAndTokenComeFromVariablesAndFiles() throws IOException {
-        Path token = Files.writeString(folder.resolve("token"), "from-file\n");
+        Path token = Files.writeString(directory.resolve("token"), "from-file\n");
 
         AgentConfig config = read(
                 List.of(),
@@ -72,7 +72,7 @@ class AgentConfigTest {
 
     private AgentConfig read(List<String> arguments, Map<String, String> environment) {
         Settings settings = Settings.merge(
-                OptionTable.agent(), arguments, environment, new ConfigurationFiles(folder.resolve("config.yaml")));
+                OptionTable.agent(), arguments, environment, new ConfigurationFiles(directory.resolve("config.yaml")));
         return AgentConfigReader.read(settings, new HostInfo("box", () -> "192.0.2.7", () -> "0123abcd"));
     }
 }

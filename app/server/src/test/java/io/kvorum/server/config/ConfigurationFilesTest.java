@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationFilesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(
@@ -29,7 +29,7 @@ class ConfigurationFilesTest {
 
     @Test
     void valueInADropInFileIsKeptAsTyped() throws IOException {
-        Files.createDirectories(folder.resolve("config.yaml.d"));
+        Files.createDirectories(directory.resolve("config.yaml.d"));
         write("config.yaml.d/10.yaml", "token: 12e4567\n");
         assertThat(settings().find(ServerOptions.TOKEN)).contains("12e4567");
     }
@@ -61,30 +61,31 @@ class ConfigurationFilesTest {
                 .containsOnly(true);
         assertThat(List.of(settings.isOn(NodeOptions.DEBUG), settings.isOn(NodeOptions.WITH_NODE_ID)))
                 .containsOnly(false);
-        settings.refuseIfProblematic();
+        settings.rejectIfProblematic();
     }
 
     @Test
     void fileInAnotherEncodingIsReported() throws IOException {
-        Files.write(folder.resolve("config.yaml"), "debug: true\n# Kühlraum\n".getBytes(StandardCharsets.ISO_8859_1));
-        assertThatThrownBy(() -> settings().refuseIfProblematic())
+        Files.write(
+                directory.resolve("config.yaml"), "debug: true\n# Kühlraum\n".getBytes(StandardCharsets.ISO_8859_1));
+        assertThatThrownBy(() -> settings().rejectIfProblematic())
                 .hasMessageContaining("config.yaml is not UTF-8 text; save it in that encoding");
     }
 
     @Test
     void mappingInPlaceOfAStringIsAnError() throws IOException {
         write("config.yaml", "node-label:\n  - rack: 7\ntoken: {a: b}\n");
-        assertThatThrownBy(() -> settings().refuseIfProblematic())
+        assertThatThrownBy(() -> settings().rejectIfProblematic())
                 .hasMessageContaining("node-label must be a string or a list of strings")
                 .hasMessageContaining("token must be a string or a list of strings");
     }
 
     private void write(String name, String text) throws IOException {
-        Files.writeString(folder.resolve(name), text);
+        Files.writeString(directory.resolve(name), text);
     }
 
     private Settings settings() {
         return Settings.merge(
-                OptionTable.server(), List.of(), Map.of(), new ConfigurationFiles(folder.resolve("config.yaml")));
+                OptionTable.server(), List.of(), Map.of(), new ConfigurationFiles(directory.resolve("config.yaml")));
     }
 }

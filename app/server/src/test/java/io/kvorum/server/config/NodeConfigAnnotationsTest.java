@@ -13,11 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NodeConfigAnnotationsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aNodeShowsFilesFlagsAndVariablesAsK3sDoes() throws IOException {
-        Files.writeString(folder.resolve("config.yaml"), """
+        Files.writeString(directory.resolve("config.yaml"), """
                 disable: [traefik, servicelb]
                 write-kubeconfig-mode: 644
                 """);
@@ -43,7 +43,7 @@ class NodeConfigAnnotationsTest {
 
     @Test
     void noSecretIsShown() throws IOException {
-        Files.writeString(folder.resolve("config.yaml"), "agent-token: s3cret\n");
+        Files.writeString(directory.resolve("config.yaml"), "agent-token: s3cret\n");
 
         assertThat(annotations(
                                 List.of(
@@ -70,7 +70,7 @@ class NodeConfigAnnotationsTest {
                         OptionTable.server(),
                         arguments,
                         environment,
-                        new ConfigurationFiles(folder.resolve("config.yaml")))
+                        new ConfigurationFiles(directory.resolve("config.yaml")))
                 .startAnnotations();
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ServerConfigTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void withoutSettingsTheDefaultsAreThoseOfK3s() {
@@ -377,14 +377,14 @@ class ServerConfigTest {
     }
 
     private void write(String name, String text) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
 
     private Settings settings(List<String> arguments, Map<String, String> environment) {
         return Settings.merge(
-                OptionTable.server(), arguments, environment, new ConfigurationFiles(folder.resolve("config.yaml")));
+                OptionTable.server(), arguments, environment, new ConfigurationFiles(directory.resolve("config.yaml")));
     }
 
     private ServerConfig read(List<String> arguments, Map<String, String> environment) {
@@ -399,7 +399,8 @@ class ServerConfigTest {
 
     @Test
     void emptyOptionIsUnset() throws IOException {
-        Path file = Files.writeString(folder.resolve("empty.yaml"), "token: \"\"\ndata-dir: ''\nkubelet-arg: ['']\n");
+        Path file =
+                Files.writeString(directory.resolve("empty.yaml"), "token: \"\"\ndata-dir: ''\nkubelet-arg: ['']\n");
 
         ServerConfig config = read(List.of("--config", file.toString(), "--node-name="), Map.of());
 

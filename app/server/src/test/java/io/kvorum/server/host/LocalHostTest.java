@@ -10,11 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LocalHostTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void hostKeepsItsGeneratedNodeId() throws Exception {
-        Path file = folder.resolve("node/id");
+        Path file = directory.resolve("node/id");
 
         String id = LocalHost.nodeId(file, new Random(1));
 

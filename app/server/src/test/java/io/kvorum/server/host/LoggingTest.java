@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 class LoggingTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AfterEach
     void asBefore() {
@@ -24,7 +24,7 @@ class LoggingTest {
 
     @Test
     void logFileIsAppendedToAcrossRestarts() throws IOException {
-        Path file = folder.resolve("log/k3s.log");
+        Path file = directory.resolve("log/k3s.log");
         for (int start = 0; start < 2; start++) {
             Logging.start(false, Optional.of(file), false);
             LoggerFactory.getLogger(LoggingTest.class)
@@ -40,8 +40,8 @@ class LoggingTest {
 
     @Test
     void unwritableLogFileIsRejectedWithItsName() {
-        assertThatThrownBy(() -> Logging.start(false, Optional.of(folder), false))
+        assertThatThrownBy(() -> Logging.start(false, Optional.of(directory), false))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("cannot write the log to " + folder);
+                .hasMessageContaining("cannot write the log to " + directory);
     }
 }

@@ -24,11 +24,11 @@ final class SystemdNotifierTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Python stands in for systemd: Java cannot receive such datagrams. */
     private void hears(String socket) throws Exception {
-        Path script = Files.writeString(folder.resolve("listen.py"), LISTENER);
+        Path script = Files.writeString(directory.resolve("listen.py"), LISTENER);
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "python3 is not installed");
         Process listener = new ProcessBuilder("/usr/bin/python3", script.toString(), socket)
                 .redirectErrorStream(true)
@@ -47,7 +47,7 @@ final class SystemdNotifierTest {
 
     @Test
     void notifiesSystemdThroughAPath() throws Exception {
-        hears(folder.resolve("notify").toString());
+        hears(directory.resolve("notify").toString());
     }
 
     @Test
@@ -58,6 +58,6 @@ final class SystemdNotifierTest {
     @Test
     void withoutAServiceManagerNothingHappens() {
         new SystemdNotifier(null).ready();
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
     }
 }

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ResolvConfFilesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
+        return Files.writeString(directory.resolve(name), text);
     }
 
     private ResolvConfFiles choose(Path... candidates) {
-        return ResolvConfFiles.choose(List.of(candidates), folder.resolve("agent/etc/resolv.conf"));
+        return ResolvConfFiles.choose(List.of(candidates), directory.resolve("agent/etc/resolv.conf"));
     }
 
     @Test
@@ -45,7 +45,7 @@ class ResolvConfFilesTest {
     void podsFallBackToPublicServersAndClusterDnsKeepsTheNodes(String server) throws IOException {
         Path own = file("own", "search home.example\nnameserver " + server + "\n");
 
-        ResolvConfFiles chosen = choose(own, folder.resolve("missing"));
+        ResolvConfFiles chosen = choose(own, directory.resolve("missing"));
 
         assertThat(chosen.pods()).content().contains("search home.example", "nameserver 8.8.8.8");
         assertThat(chosen.clusterDns()).isEqualTo(own);
@@ -54,8 +54,9 @@ class ResolvConfFilesTest {
     /** In an air-gapped network, such queries would only wait for a timeout. */
     @Test
     void clusterDnsDoesNotFallBackToPublicServers() {
-        Path missing = folder.resolve("missing");
+        Path missing = directory.resolve("missing");
 
-        assertThat(choose(missing, folder.resolve("also missing")).clusterDns()).isEqualTo(missing);
+        assertThat(choose(missing, directory.resolve("also missing")).clusterDns())
+                .isEqualTo(missing);
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterResetTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void emptyDataDirectoryHasNothingToReset() {
@@ -27,7 +27,7 @@ class ClusterResetTest {
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("no etcd data to reset in")
                 .hasMessageContaining("--cluster-reset-restore-path");
-        assertThat(folder.resolve("server/db/state.db")).doesNotExist();
+        assertThat(directory.resolve("server/db/state.db")).doesNotExist();
     }
 
     @Test
@@ -38,10 +38,10 @@ class ClusterResetTest {
     }
 
     private String reset(String... flags) {
-        List<String> all = new ArrayList<>(List.of("--cluster-reset", "--data-dir", folder.toString()));
+        List<String> all = new ArrayList<>(List.of("--cluster-reset", "--data-dir", directory.toString()));
         all.addAll(List.of(flags));
         var config = ServerConfigReader.read(
-                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
         return ServerReset.run(config, InstantSource.system(), _ -> {});
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DatastoreMetricsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Map<String, Double> read(PrometheusRegistry registry) {
         return registry.scrape().stream()
@@ -30,7 +30,7 @@ class DatastoreMetricsTest {
     @Test
     void sizeAndCompactionLagAreReported() {
         PrometheusRegistry registry = new PrometheusRegistry();
-        SqlStore store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
+        SqlStore store = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
         DatastoreMetrics.register(store, registry);
 
         assertThat(read(registry))

@@ -55,7 +55,7 @@ class DatastoreMigrationTest {
     private static final InstantSource CLOCK = InstantSource.system();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file;
     private List<KeyValue> before;
@@ -64,7 +64,7 @@ class DatastoreMigrationTest {
 
     @BeforeEach
     void aClusterInSqlite() throws IOException {
-        Datastore.Sqlite datastore = Datastore.defaultIn(folder.resolve("server"));
+        Datastore.Sqlite datastore = Datastore.defaultIn(directory.resolve("server"));
         file = datastore.file();
         Files.createDirectories(file.getParent());
         try (Store store = SqlStore.open(datastore, SqlSettings.DEFAULT, CLOCK)) {
@@ -100,7 +100,7 @@ class DatastoreMigrationTest {
 
     @Test
     void onlyAnInterruptedMigrationIsRepeated() throws IOException {
-        Path part = folder.resolve("server/db/etcd-restoring/member/state/data");
+        Path part = directory.resolve("server/db/etcd-restoring/member/state/data");
         Files.createDirectories(part.getParent());
         Files.writeString(part, "half");
 
@@ -114,10 +114,11 @@ class DatastoreMigrationTest {
 
     @Test
     void aSnapshotOfTheFileIsRestoredIntoAnEmbeddedEtcdThoughTheFileIsDamaged() throws Exception {
-        Path snapshot = folder.resolve("saved.db");
-        try (Store store = SqlStore.open(Datastore.defaultIn(folder.resolve("server")), SqlSettings.DEFAULT, CLOCK)) {
+        Path snapshot = directory.resolve("saved.db");
+        try (Store store =
+                SqlStore.open(Datastore.defaultIn(directory.resolve("server")), SqlSettings.DEFAULT, CLOCK)) {
             put(store, "/registry/configmaps/default/later", "1");
-            SnapshotWriter.write(snapshot, new DatabaseContent(store, 0, folder));
+            SnapshotWriter.write(snapshot, new DatabaseContent(store, 0, directory));
             put(store, "/registry/configmaps/default/too-late", "1");
         }
         Files.writeString(file, "damaged since");
@@ -147,7 +148,7 @@ class DatastoreMigrationTest {
 
     /** Resets the cluster, then runs the first steps of the next start. */
     private void reset(String... flags) {
-        ServerCertificates.open(folder.resolve("server/tls"), CLOCK);
+        ServerCertificates.open(directory.resolve("server/tls"), CLOCK);
         begin = Stream.concat(Stream.of("--cluster-reset"), Stream.of(flags)).toList();
         ServerReset.run(config(), CLOCK, note -> {});
         begin = List.of();
@@ -158,7 +159,7 @@ class DatastoreMigrationTest {
     @Test
     void portConflictIsDetectedBeforeTheMigrationStarts() throws IOException {
         begin = List.of();
-        new MigrationRequest(folder.resolve("server")).order();
+        new MigrationRequest(directory.resolve("server")).order();
 
         try (var _ = new ServerSocket(2380, 1, InetAddress.getByName(ADDRESS))) {
             assertThatThrownBy(() -> move(() -> {})).hasMessageContaining("port 2380 on " + ADDRESS + " is in use");
@@ -196,29 +197,29 @@ class DatastoreMigrationTest {
     @Test
     void migrationForAJoiningServerSurvivesAKillAtAnyStep() throws Exception {
         begin = List.of();
-        killAtEveryStep(() -> new MigrationRequest(folder.resolve("server")).order());
+        killAtEveryStep(() -> new MigrationRequest(directory.resolve("server")).order());
     }
 
     @Test
     void serverStaysOnSqliteIfARequestedMigrationFails() throws IOException {
         begin = List.of();
-        new MigrationRequest(folder.resolve("server")).order();
-        Files.writeString(folder.resolve("server/db/etcd-restored"), "a file where the new etcd is to be");
+        new MigrationRequest(directory.resolve("server")).order();
+        Files.writeString(directory.resolve("server/db/etcd-restored"), "a file where the new etcd is to be");
 
         assertThatThrownBy(() -> move(() -> {})).hasMessageContaining("cannot complete");
 
-        folders(() -> {}).finish(CLOCK.instant()); // the first step of a start
+        directories(() -> {}).finish(CLOCK.instant()); // the first step of a start
         assertThat(SelectedDatastore.of(config().datastoreSettings()).map(SelectedDatastore::name))
                 .contains("SQLite");
-        assertThat(folder.resolve("server/db/etcd-restoring")).doesNotExist();
+        assertThat(directory.resolve("server/db/etcd-restoring")).doesNotExist();
     }
 
     private void killAtEveryStep(Runnable first) throws Exception {
-        Path saved = Files.copy(file, folder.resolve("saved.db"));
+        Path saved = Files.copy(file, directory.resolve("saved.db"));
         int step = 1;
         first.run();
         while (isKilledAtStep(step)) {
-            folders(() -> {}).finish(CLOCK.instant()); // the first step of a start
+            directories(() -> {}).finish(CLOCK.instant()); // the first step of a start
             assertThat(SelectedDatastore.of(config().datastoreSettings()))
                     .as("step %d", step)
                     .isEmpty();
@@ -231,7 +232,7 @@ class DatastoreMigrationTest {
                         .as("step %d", step)
                         .isEqualTo(before);
             }
-            Directories.delete(folder.resolve("server"));
+            Directories.delete(directory.resolve("server"));
             Files.createDirectories(file.getParent());
             Files.copy(saved, file);
             first.run();
@@ -240,21 +241,21 @@ class DatastoreMigrationTest {
         assertThat(step).isGreaterThan(3);
     }
 
-    private RestoreDirectories folders(Runnable afterStep) {
-        return new RestoreDirectories(folder.resolve("server"), folder.resolve("agent"), afterStep);
+    private RestoreDirectories directories(Runnable afterStep) {
+        return new RestoreDirectories(directory.resolve("server"), directory.resolve("agent"), afterStep);
     }
 
     private void move(Runnable afterStep) {
-        new DatastoreMigration(config().datastoreSettings(), CLOCK, folders(afterStep)).run();
+        new DatastoreMigration(config().datastoreSettings(), CLOCK, directories(afterStep)).run();
     }
 
     private EmbeddedStore embedded() throws InterruptedException {
         ServerConfig config = config();
-        MemberIdentity member = MemberIdentity.ensure(folder.resolve("server/db/etcd"), "box", null);
-        assertThat(StoreOrigin.of(config.serverFolder(), false)).isEqualTo(StoreOrigin.DISK);
+        MemberIdentity member = MemberIdentity.ensure(directory.resolve("server/db/etcd"), "box", null);
+        assertThat(StoreOrigin.of(config.serverDirectory(), false)).isEqualTo(StoreOrigin.DISK);
         EmbeddedStore store = EmbeddedStoreStartup.open(
                         config.controlPlane(),
-                        ServerCertificates.open(folder.resolve("server/tls"), CLOCK),
+                        ServerCertificates.open(directory.resolve("server/tls"), CLOCK),
                         SubjectAltNames.of(config, member),
                         member,
                         StoreOrigin.DISK,
@@ -266,10 +267,11 @@ class DatastoreMigrationTest {
     }
 
     private ServerConfig config() {
-        List<String> flags = new ArrayList<>(List.of("--data-dir", folder.toString(), "--node-ip", ADDRESS));
+        List<String> flags = new ArrayList<>(List.of("--data-dir", directory.toString(), "--node-ip", ADDRESS));
         flags.addAll(begin);
         return ServerConfigReader.read(
-                Settings.merge(OptionTable.server(), flags, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                Settings.merge(
+                        OptionTable.server(), flags, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 }

@@ -27,7 +27,7 @@ class DatastoreSelectionTest {
     private static final String POSTGRES = "--datastore-endpoint=postgres://user:pass@db:5432/k3s";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void singleServerDefaultsToSqlite() {
@@ -68,7 +68,7 @@ class DatastoreSelectionTest {
         write("db/server/cluster-id");
 
         assertThat(chosen("--server=https://10.0.0.1:6443")).contains("SQLite");
-        new MigrationRequest(folder.resolve("server")).order();
+        new MigrationRequest(directory.resolve("server")).order();
         assertThat(chosen("--server=https://10.0.0.1:6443")).isEmpty();
         assertThat(SelectedDatastore.toMove(
                         config("--server=https://10.0.0.1:6443").datastoreSettings()))
@@ -77,10 +77,10 @@ class DatastoreSelectionTest {
 
     @Test
     void sqliteIsMigratedToEtcdWhenAnotherServerJoins() throws IOException {
-        String elsewhere = "--datastore-endpoint=sqlite://" + folder.resolve("server/other.db");
+        String elsewhere = "--datastore-endpoint=sqlite://" + directory.resolve("server/other.db");
         write("db/state.db");
         write("other.db");
-        new MigrationRequest(folder.resolve("server")).order();
+        new MigrationRequest(directory.resolve("server")).order();
 
         assertThat(chosen()).isEmpty();
         assertThat(chosen(elsewhere)).isEmpty();
@@ -90,7 +90,7 @@ class DatastoreSelectionTest {
     @Test
     void aServerThatDeletedItsEtcdToJoinAgainDoesNotFallBackToAnOldSqliteFile() throws IOException {
         write("db/state.db");
-        Files.writeString(folder.resolve("server/cluster"), "00000000000000aa\nhttps://10.0.0.2:6443\n");
+        Files.writeString(directory.resolve("server/cluster"), "00000000000000aa\nhttps://10.0.0.2:6443\n");
 
         assertThat(chosen()).isEmpty();
         assertThat(chosen(POSTGRES)).isEmpty();
@@ -121,7 +121,7 @@ class DatastoreSelectionTest {
     }
 
     private void write(String name) throws IOException {
-        Path file = folder.resolve("server").resolve(name);
+        Path file = directory.resolve("server").resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "x");
     }
@@ -131,10 +131,10 @@ class DatastoreSelectionTest {
     }
 
     private ServerConfig config(String... flags) {
-        List<String> all = new ArrayList<>(List.of("--data-dir", folder.toString()));
+        List<String> all = new ArrayList<>(List.of("--data-dir", directory.toString()));
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
-                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedStoreStartupTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void dataAndRevisionsSurviveARestart() throws InterruptedException {
@@ -56,14 +56,14 @@ class EmbeddedStoreStartupTest {
         try (Store store = open()) {
             put(store, "a", "1");
         }
-        Path etcd = folder.resolve("server/db/etcd");
+        Path etcd = directory.resolve("server/db/etcd");
         long before = MemberIdentity.ensure(etcd, "box", null).clusterId();
 
         EtcdMembershipReset.run(config(), InstantSource.system());
 
         MemberIdentity member = MemberIdentity.ensure(etcd, "box", null);
         assertThat(member.clusterId()).isNotEqualTo(before);
-        var certificates = ServerCertificates.open(folder.resolve("server/tls"), InstantSource.system());
+        var certificates = ServerCertificates.open(directory.resolve("server/tls"), InstantSource.system());
         EmbeddedStoreStartup.Opened opened = EmbeddedStoreStartup.open(
                 config().controlPlane(),
                 certificates,
@@ -85,17 +85,17 @@ class EmbeddedStoreStartupTest {
         return ServerConfigReader.read(
                 Settings.merge(
                         OptionTable.server(),
-                        List.of("--data-dir", folder.toString(), "--node-ip", "127.0.0.1"),
+                        List.of("--data-dir", directory.toString(), "--node-ip", "127.0.0.1"),
                         Map.of(),
-                        new ConfigurationFiles(folder.resolve("none"))),
+                        new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 
     private Store open() throws InterruptedException {
         ServerConfig config = config();
         InstantSource clock = InstantSource.system();
-        ServerCertificates certificates = ServerCertificates.open(folder.resolve("tls"), clock);
-        MemberIdentity member = MemberIdentity.ensure(folder.resolve("server/db/etcd"), "box", null);
+        ServerCertificates certificates = ServerCertificates.open(directory.resolve("tls"), clock);
+        MemberIdentity member = MemberIdentity.ensure(directory.resolve("server/db/etcd"), "box", null);
         var names = new ServerCertificates.Names(
                 "box",
                 List.of("127.0.0.1"),
@@ -106,7 +106,7 @@ class EmbeddedStoreStartupTest {
                         certificates,
                         names,
                         member,
-                        StoreOrigin.of(config.serverFolder(), false),
+                        StoreOrigin.of(config.serverDirectory(), false),
                         clock)
                 .store();
         assertThat(EmbeddedStoreStartup.awaitLeader(store, Duration.ofSeconds(30)))

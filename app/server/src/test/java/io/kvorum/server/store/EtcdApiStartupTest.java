@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EtcdApiStartupTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void metricsAreExposedOnlyWhenConfigured() {
@@ -37,7 +37,10 @@ class EtcdApiStartupTest {
     private ServerConfig config(String... flags) {
         return ServerConfigReader.read(
                 Settings.merge(
-                        OptionTable.server(), List.of(flags), Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                        OptionTable.server(),
+                        List.of(flags),
+                        Map.of(),
+                        new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "192.0.2.7", () -> "0123abcd"));
     }
 }

@@ -40,14 +40,14 @@ class ExternalDatastoreTest {
     private static final InstantSource CLOCK = InstantSource.system();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ShutdownStack parts = new ShutdownStack();
     private Store store;
 
     @BeforeEach
     void aDatabase() {
-        store = SqlStore.open(Datastore.defaultIn(folder.resolve("db")), SqlSettings.DEFAULT, CLOCK);
+        store = SqlStore.open(Datastore.defaultIn(directory.resolve("db")), SqlSettings.DEFAULT, CLOCK);
     }
 
     @AfterEach
@@ -57,10 +57,10 @@ class ExternalDatastoreTest {
 
     private ServerConfig config(String server, String... flags) {
         List<String> all =
-                new ArrayList<>(List.of("--data-dir", folder.resolve(server).toString(), "--node-ip", "127.0.0.1"));
+                new ArrayList<>(List.of("--data-dir", directory.resolve(server).toString(), "--node-ip", "127.0.0.1"));
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
-                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo(server, () -> "127.0.0.1", () -> "0123abcd"));
     }
 
@@ -103,20 +103,20 @@ class ExternalDatastoreTest {
     @Test
     void emptyDatastoreIsRejectedByAServerThatBelongedToACluster() throws Exception {
         start("first", _ -> store);
-        Store empty = SqlStore.open(Datastore.defaultIn(folder.resolve("other")), SqlSettings.DEFAULT, CLOCK);
+        Store empty = SqlStore.open(Datastore.defaultIn(directory.resolve("other")), SqlSettings.DEFAULT, CLOCK);
 
         assertThatThrownBy(() -> start("first", _ -> empty))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("holds no cluster")
                 .hasMessageContaining("db/server/datastore");
 
-        Files.delete(folder.resolve("first/server/db/server/datastore"));
+        Files.delete(directory.resolve("first/server/db/server/datastore"));
         assertThat(start("first", _ -> empty)).isNotNull();
     }
 
     @Test
     void emptyDatastoreIsRejectedByAServerThatRanK3s() {
-        ServerCertificates.open(folder.resolve("first/server/tls"), CLOCK);
+        ServerCertificates.open(directory.resolve("first/server/tls"), CLOCK);
 
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> start("first", _ -> store)).hasMessageContaining("holds no cluster");
@@ -150,7 +150,7 @@ class ExternalDatastoreTest {
 
     @Test
     void incompleteSnapshotOfAKilledServerIsDeleted() throws Exception {
-        Path half = folder.resolve("first/server/db/server/scratch/stream-1.db");
+        Path half = directory.resolve("first/server/db/server/scratch/stream-1.db");
         Files.createDirectories(half.getParent());
         Files.writeString(half, "half a snapshot");
 
@@ -174,7 +174,7 @@ class ExternalDatastoreTest {
     }
 
     private ExternalDatastore sqlite(String... flags) {
-        var sqlite = new SelectedDatastore("SQLite", false, "copy it", folder.resolve("db/db/state.db"), _ -> store);
+        var sqlite = new SelectedDatastore("SQLite", false, "copy it", directory.resolve("db/db/state.db"), _ -> store);
         return new ExternalDatastore(config("first", flags), sqlite, parts, CLOCK);
     }
 
@@ -204,10 +204,10 @@ class ExternalDatastoreTest {
     void serverExitsWhenItsDatastoreHasStopped() throws InterruptedException {
         ExternalDatastore datastore = datastore("first", _ -> store);
         ServerFiles ignored = datastore.prepare();
-        datastore.refuseStopped();
+        datastore.rejectStopped();
         store.close();
 
-        assertThatThrownBy(datastore::refuseStopped)
+        assertThatThrownBy(datastore::rejectStopped)
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("the datastore is unavailable");
     }

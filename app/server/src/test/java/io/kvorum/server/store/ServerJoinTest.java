@@ -24,7 +24,7 @@ import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.MemberEndpoints;
 import io.kvorum.supervisor.StoreMembers;
-import io.kvorum.supervisor.StoreMembers.JoinRefused;
+import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
@@ -103,7 +103,7 @@ class ServerJoinTest {
 
         @Override
         public List<StoreMember> join(String nodeName, StoreMember member) {
-            throw new JoinRefused("joining is not supported", true);
+            throw new JoinRejected("joining is not supported", true);
         }
     }
 
@@ -180,10 +180,10 @@ class ServerJoinTest {
 
     /** Writes the files of a server that was a member of the cluster. */
     private void leave(String token) throws IOException {
-        Path folder = Files.createDirectories(newcomer.resolve("server"));
-        Files.writeString(folder.resolve("token"), token);
+        Path directory = Files.createDirectories(newcomer.resolve("server"));
+        Files.writeString(directory.resolve("token"), token);
         Files.writeString(
-                folder.resolve("cluster"),
+                directory.resolve("cluster"),
                 "00000000000000aa\nhttps://127.0.0.1:%d\n"
                         .formatted(listener.addresses().getFirst().getPort()));
     }
@@ -195,11 +195,11 @@ class ServerJoinTest {
         return ServerJoin.prepare(config(newcomer, all.toArray(String[]::new)).joinSettings());
     }
 
-    private static ServerConfig config(Path folder, String... flags) {
-        List<String> all = new ArrayList<>(List.of("--data-dir", folder.toString()));
+    private static ServerConfig config(Path directory, String... flags) {
+        List<String> all = new ArrayList<>(List.of("--data-dir", directory.toString()));
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
-                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 }

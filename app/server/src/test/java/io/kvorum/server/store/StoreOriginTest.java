@@ -23,7 +23,7 @@ class StoreOriginTest {
     private static final String JOIN = "--server=https://10.0.0.1:6443";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void emptyServerCreatesAClusterUnlessConfiguredToJoin() {
@@ -35,7 +35,7 @@ class StoreOriginTest {
     @Test
     void serverThatHasVotedStartsFromDiskRegardlessOfFlags() throws IOException {
         writeLog();
-        StoreOrigin.markVoted(folder.resolve("server/db/etcd"));
+        StoreOrigin.markVoted(directory.resolve("server/db/etcd"));
 
         assertThat(origin(config("--cluster-init"))).isEqualTo(StoreOrigin.DISK);
         assertThat(origin(config(JOIN))).isEqualTo(StoreOrigin.DISK);
@@ -50,7 +50,7 @@ class StoreOriginTest {
 
     @Test
     void serverThatLostItsDataRejoinsInsteadOfCreatingACluster() throws IOException {
-        Path memory = folder.resolve("server/cluster");
+        Path memory = directory.resolve("server/cluster");
         Files.createDirectories(memory.getParent());
         Files.writeString(memory, "00000000000000aa\nhttps://10.0.0.2:6443\n");
         assertThat(origin(config("--cluster-init"))).isEqualTo(StoreOrigin.CLUSTER);
@@ -65,19 +65,19 @@ class StoreOriginTest {
     }
 
     private static StoreOrigin origin(ServerConfig config) {
-        return StoreOrigin.of(config.serverFolder(), config.cluster().joins());
+        return StoreOrigin.of(config.serverDirectory(), config.cluster().joins());
     }
 
     private void writeLog() throws IOException {
-        Path log = folder.resolve("server/db/etcd/member/wal/log");
+        Path log = directory.resolve("server/db/etcd/member/wal/log");
         Files.createDirectories(log);
     }
 
     private ServerConfig config(String... flags) {
-        List<String> all = new ArrayList<>(List.of("--data-dir", folder.toString()));
+        List<String> all = new ArrayList<>(List.of("--data-dir", directory.toString()));
         all.addAll(List.of(flags));
         return ServerConfigReader.read(
-                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
+                Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
 }

@@ -71,7 +71,7 @@ public final class ObjectCodec {
         if (!protobuf.knows(target.schema())) {
             throw Negotiation.onlyText();
         }
-        refuseTooLarge(body);
+        rejectTooLarge(body);
         try {
             ProtobufCodec.Identity identity = ProtobufCodec.identity(body);
             checkIdentity(identity.apiVersion(), identity.kind(), target);
@@ -85,7 +85,7 @@ public final class ObjectCodec {
 
     /** Parses any document, such as a patch. A protobuf document must declare its kind. */
     public JsonNode parse(byte[] body, Encoding encoding) {
-        refuseTooLarge(body);
+        rejectTooLarge(body);
         try {
             return switch (encoding) {
                 case JSON -> json.read(body).root();
@@ -99,14 +99,14 @@ public final class ObjectCodec {
         }
     }
 
-    private void refuseTooLarge(byte[] body) {
+    private void rejectTooLarge(byte[] body) {
         if (body.length > limits.maxBytes()) {
             throw ApiException.bodyTooLarge(limits.maxBytes());
         }
     }
 
     private Document document(byte[] body, Encoding encoding, DecodeTarget target) {
-        refuseTooLarge(body);
+        rejectTooLarge(body);
         try {
             return encoding == Encoding.YAML ? yaml.read(body) : json.read(body);
         } catch (Document.Unreadable e) {

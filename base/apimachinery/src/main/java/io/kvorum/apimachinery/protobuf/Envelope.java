@@ -40,9 +40,9 @@ record Envelope(String apiVersion, String kind, int rawStart, int rawEnd) {
                 in.leave(outer);
                 envelope = new Envelope(envelope.apiVersion, envelope.kind, start, in.position());
             } else if (tag == MessageField.tag(CONTENT_ENCODING, WireType.LENGTH)) {
-                refuse("content encoding", in.string(), "");
+                reject("content encoding", in.string(), "");
             } else if (tag == MessageField.tag(CONTENT_TYPE, WireType.LENGTH)) {
-                refuse("content type", in.string(), "application/vnd.kubernetes.protobuf");
+                reject("content type", in.string(), "application/vnd.kubernetes.protobuf");
             } else {
                 in.skip(tag);
             }
@@ -50,7 +50,7 @@ record Envelope(String apiVersion, String kind, int rawStart, int rawEnd) {
         return envelope;
     }
 
-    private static void refuse(String what, String found, String allowed) {
+    private static void reject(String what, String found, String allowed) {
         if (!found.isEmpty() && !found.equals(allowed)) {
             throw new MalformedProtobuf("the %s \"%s\" inside an object is not supported".formatted(what, found));
         }

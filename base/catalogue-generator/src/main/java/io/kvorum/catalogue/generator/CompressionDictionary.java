@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /** The compression dictionary: the most frequent strings in the schemas. */
 final class CompressionDictionary {
-    private static final int MOST_BYTES = 24 * 1024;
+    private static final int MAX_BYTES = 24 * 1024;
 
     private final Map<String, Integer> uses = new TreeMap<>();
 
@@ -25,7 +25,7 @@ final class CompressionDictionary {
                 .toList();
         int length = 0;
         int taken = 0;
-        while (taken < bySaving.size() && length + bySaving.get(taken).getKey().length() <= MOST_BYTES) {
+        while (taken < bySaving.size() && length + bySaving.get(taken).getKey().length() <= MAX_BYTES) {
             length += bySaving.get(taken++).getKey().length();
         }
         var bytes = new ByteArrayOutputStream();

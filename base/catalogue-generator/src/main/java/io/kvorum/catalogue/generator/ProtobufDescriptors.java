@@ -15,7 +15,7 @@ import java.util.jar.JarFile;
 
 /** The messages that client-java-proto and the facts file describe, by their full names. */
 final class ProtobufDescriptors {
-    private static final String FOLDER = "io/kubernetes/client/proto/";
+    private static final String DIRECTORY = "io/kubernetes/client/proto/";
 
     private ProtobufDescriptors() {}
 
@@ -25,7 +25,7 @@ final class ProtobufDescriptors {
         try (JarFile jar = new JarFile(location().toFile())) {
             for (JarEntry entry : Collections.list(jar.entries())) {
                 String name = entry.getName();
-                if (name.startsWith(FOLDER) && name.endsWith(".class") && !name.contains("$")) {
+                if (name.startsWith(DIRECTORY) && name.endsWith(".class") && !name.contains("$")) {
                     for (Descriptor message : file(name).getMessageTypes()) {
                         messages.put(message.getFullName(), message);
                     }

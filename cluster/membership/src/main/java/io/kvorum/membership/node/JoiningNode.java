@@ -9,28 +9,28 @@ import java.util.List;
  *
  * @param addresses the addresses at which the API server reaches this node
  * @param server the URL to join
- * @param folder such as {@code /var/lib/rancher/k3s/agent}
+ * @param directory such as {@code /var/lib/rancher/k3s/agent}
  * @param passwordFile such as {@code /etc/rancher/node/password}
  */
-public record JoiningNode(String name, List<String> addresses, URI server, Path folder, Path passwordFile) {
+public record JoiningNode(String name, List<String> addresses, URI server, Path directory, Path passwordFile) {
     public JoiningNode {
         addresses = List.copyOf(addresses);
     }
 
     Path serverCa() {
-        return folder.resolve("server-ca.crt");
+        return directory.resolve("server-ca.crt");
     }
 
     Path clientCa() {
-        return folder.resolve("client-ca.crt");
+        return directory.resolve("client-ca.crt");
     }
 
     Path settings() {
-        return folder.resolve("etc/k3s-cluster-settings.json");
+        return directory.resolve("etc/k3s-cluster-settings.json");
     }
 
     /** The servers last known, as K3s keeps them. */
     public Path serverList() {
-        return folder.resolve("etc/k3s-agent-load-balancer.json");
+        return directory.resolve("etc/k3s-agent-load-balancer.json");
     }
 }

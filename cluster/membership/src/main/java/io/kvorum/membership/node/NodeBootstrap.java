@@ -112,7 +112,7 @@ public final class NodeBootstrap {
         Path file = node.clientCa();
         List<X509Certificate> present = CertificateFile.read(file);
         boolean isOfThisCluster = !present.isEmpty()
-                && new NodeCertificateFiles(node.folder(), kubelet().file())
+                && new NodeCertificateFiles(node.directory(), kubelet().file())
                         .present(present.getFirst(), kubelet().commonName(), List.of(), clock.instant())
                         .isPresent();
         if (isOfThisCluster) {
@@ -128,7 +128,7 @@ public final class NodeBootstrap {
     private Identity identity(
             SupervisorClient client, Leaf leaf, X509Certificate authority, @Nullable KeyManager kubelet)
             throws InterruptedException {
-        var files = new NodeCertificateFiles(node.folder(), leaf.file());
+        var files = new NodeCertificateFiles(node.directory(), leaf.file());
         Optional<Identity> present = files.present(authority, leaf.commonName(), leaf.names(), clock.instant());
         if (present.isPresent()) {
             return present.get();
@@ -147,9 +147,9 @@ public final class NodeBootstrap {
     private Identity missing(SupervisorClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
         try {
             return signed(client, leaf, withToken());
-        } catch (SupervisorRejected refusal) {
-            if (kubelet == null || !isOfCaller(refusal)) {
-                throw refusal;
+        } catch (SupervisorRejected rejection) {
+            if (kubelet == null || !isOfCaller(rejection)) {
+                throw rejection;
             }
             try (SupervisorClient known = client(kubelet)) {
                 return signed(known, leaf, new TreeMap<>());
@@ -158,8 +158,8 @@ public final class NodeBootstrap {
     }
 
     /** Returns true if other credentials may succeed. */
-    private static boolean isOfCaller(SupervisorRejected refusal) {
-        return refusal.status() == 401 || refusal.status() == 403;
+    private static boolean isOfCaller(SupervisorRejected rejection) {
+        return rejection.status() == 401 || rejection.status() == 403;
     }
 
     /** The private key stays on the node; the server sees only the certificate request. */
@@ -244,7 +244,7 @@ public final class NodeBootstrap {
             return 0;
         }
         Identity fresh = renewed(client, leaf);
-        new NodeCertificateFiles(node.folder(), leaf.file()).write(fresh);
+        new NodeCertificateFiles(node.directory(), leaf.file()).write(fresh);
         shown.replace(fresh);
         LOG.atInfo()
                 .addKeyValue("certificate", leaf.file())
@@ -257,9 +257,9 @@ public final class NodeBootstrap {
     private Identity renewed(SupervisorClient client, Leaf leaf) throws IOException {
         try {
             return signed(client, leaf, new TreeMap<>());
-        } catch (SupervisorRejected refusal) {
-            if (!isOfCaller(refusal)) {
-                throw refusal;
+        } catch (SupervisorRejected rejection) {
+            if (!isOfCaller(rejection)) {
+                throw rejection;
             }
             return signed(client, leaf, withToken());
         }

@@ -28,9 +28,9 @@ final class NodeCertificateFiles {
     private final Path certificateFile;
     private final Path keyFile;
 
-    NodeCertificateFiles(Path folder, String name) {
-        this.certificateFile = folder.resolve(name + ".crt");
-        this.keyFile = folder.resolve(name + ".key");
+    NodeCertificateFiles(Path directory, String name) {
+        this.certificateFile = directory.resolve(name + ".crt");
+        this.keyFile = directory.resolve(name + ".key");
     }
 
     Path certificateFile() {

@@ -34,15 +34,15 @@ final class FakeSupervisor implements AutoCloseable {
              "EgressSelectorMode":"agent","KvorumCriticalFlags":{"embedded-registry":"true"}}""";
 
     private final List<String> asked = new CopyOnWriteArrayList<>();
-    private final AtomicInteger refusals = new AtomicInteger();
+    private final AtomicInteger rejections = new AtomicInteger();
     private final CertificateAuthority serverCa;
     private final CertificateAuthority clientCa;
     private final HttpsServer door;
     private volatile String password = "secret";
 
-    FakeSupervisor(Path folder, InstantSource clock) {
-        serverCa = CertificateAuthority.openOrCreate(folder, "server-ca", "k3s-server-ca", clock);
-        clientCa = CertificateAuthority.openOrCreate(folder, "client-ca", "k3s-client-ca", clock);
+    FakeSupervisor(Path directory, InstantSource clock) {
+        serverCa = CertificateAuthority.openOrCreate(directory, "server-ca", "k3s-server-ca", clock);
+        clientCa = CertificateAuthority.openOrCreate(directory, "client-ca", "k3s-client-ca", clock);
         var keys = new ReloadableKeyManager(
                 serverCa.issue(LeafProfile.server("kube-apiserver", List.of("kubernetes.default"))));
         Endpoint endpoint = this::answer;
@@ -66,8 +66,8 @@ final class FakeSupervisor implements AutoCloseable {
     }
 
     /** Responds to the next requests that the server is not ready. */
-    void refuse(int requests) {
-        refusals.set(requests);
+    void reject(int requests) {
+        rejections.set(requests);
     }
 
     CertificateAuthority serverCa() {
@@ -88,7 +88,7 @@ final class FakeSupervisor implements AutoCloseable {
         }
         String caller = caller(exchange);
         asked.add(caller + " " + exchange.path());
-        if (refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+        if (rejections.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             text(exchange, 503, "{\"message\":\"not ready yet\"}");
         } else if (caller.isEmpty()) {
             text(exchange, 401, "{\"message\":\"the token is not this cluster's\"}");

@@ -31,11 +31,11 @@ class NodeBootstrapTest {
     private FakeSupervisor server;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void start() {
-        server = new FakeSupervisor(folder.resolve("server"), clock);
+        server = new FakeSupervisor(directory.resolve("server"), clock);
     }
 
     @AfterEach
@@ -72,12 +72,12 @@ class NodeBootstrapTest {
         enrolment(server.token()).credentials();
 
         for (String leaf : List.of("client-kubelet", "client-kube-proxy", "client-k3s-controller", "serving-kubelet")) {
-            assertThat(folder.resolve("agent").resolve(leaf + ".crt")).exists();
-            assertThat(mode(folder.resolve("agent").resolve(leaf + ".key"))).isEqualTo("rw-------");
+            assertThat(directory.resolve("agent").resolve(leaf + ".crt")).exists();
+            assertThat(mode(directory.resolve("agent").resolve(leaf + ".key"))).isEqualTo("rw-------");
         }
-        assertThat(folder.resolve("agent/client-ca.crt")).exists();
-        assertThat(mode(folder.resolve("password"))).isEqualTo("rw-------");
-        assertThat(Files.readString(folder.resolve("password")).strip()).matches("[0-9a-f]{32}");
+        assertThat(directory.resolve("agent/client-ca.crt")).exists();
+        assertThat(mode(directory.resolve("password"))).isEqualTo("rw-------");
+        assertThat(Files.readString(directory.resolve("password")).strip()).matches("[0-9a-f]{32}");
     }
 
     @Test
@@ -101,17 +101,17 @@ class NodeBootstrapTest {
         enrolment(server.token()).credentials();
         var authority = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
         authority.find();
-        Files.writeString(folder.resolve("agent/client-ca.crt"), "");
-        Files.writeString(folder.resolve("agent/server-ca.crt"), "-----BEGIN CERTIFICATE-----\n");
+        Files.writeString(directory.resolve("agent/client-ca.crt"), "");
+        Files.writeString(directory.resolve("agent/server-ca.crt"), "-----BEGIN CERTIFICATE-----\n");
 
         assertThat(authority.find()).isEqualTo(server.serverCa().chain());
         assertThat(enrolment(server.token()).credentials().clientAuthorities()).isNotEmpty();
-        assertThat(folder.resolve("agent/client-ca.crt")).isNotEmptyFile();
+        assertThat(directory.resolve("agent/client-ca.crt")).isNotEmptyFile();
     }
 
     @Test
     void aServerThatIsNotReadyIsRetried() throws Exception {
-        server.refuse(1);
+        server.reject(1);
 
         assertThat(name(enrolment(server.token()).credentials().kubelet().identity()))
                 .contains("system:node:a");
@@ -130,8 +130,8 @@ class NodeBootstrapTest {
 
     @Test
     void theLocalLoadBalancerIsTriedWhenTheGivenServerIsDown() throws Exception {
-        JoiningNode node =
-                new JoiningNode("a", List.of("10.0.0.7"), NOBODY, folder.resolve("agent"), folder.resolve("password"));
+        JoiningNode node = new JoiningNode(
+                "a", List.of("10.0.0.7"), NOBODY, directory.resolve("agent"), directory.resolve("password"));
         var enrolment =
                 new NodeBootstrap(node, server.token(), server.serverCa().chain(), server.url(), clock, closing);
 
@@ -224,7 +224,7 @@ class NodeBootstrapTest {
 
     private JoiningNode node(String address) {
         return new JoiningNode(
-                "a", List.of(address), server.url(), folder.resolve("agent"), folder.resolve("password"));
+                "a", List.of(address), server.url(), directory.resolve("agent"), directory.resolve("password"));
     }
 
     private NodeBootstrap enrolment(ServerToken token) {

@@ -44,20 +44,20 @@ public final class BucketDownload {
      * @return the downloaded copy
      * @throws SnapshotOperationFailed if no snapshot matches, or the download fails
      */
-    public Copy fetch(String text, Path folder) {
+    public Copy fetch(String text, Path directory) {
         try (var bucket = new S3Bucket(placed(text).settings())) {
             String name = Path.of(text).getFileName().toString();
             BucketSnapshot found = find(name, bucket);
             notes.accept("fetching %s, %d bytes".formatted(found.location(), found.sizeBytes()));
             Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            Path target = folder.resolve(found.name().text());
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Path target = directory.resolve(found.name().text());
             bucket.download(found.name(), target);
             return new Copy(target, found.location());
         } catch (BucketFailure | SnapshotDamaged | SnapshotInaccessible | IllegalArgumentException e) {
             throw new SnapshotOperationFailed(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw new SnapshotOperationFailed("cannot create the directory %s: %s".formatted(folder, e), e);
+            throw new SnapshotOperationFailed("cannot create the directory %s: %s".formatted(directory, e), e);
         }
     }
 

@@ -41,7 +41,7 @@ public final class Bundle {
             To restore the cluster on a new host:  k3s etcd-snapshot restore FILE --passphrase-file FILE
             """;
 
-    private static final long MOST_SEALED_BYTES = 64L << 20;
+    private static final long MAX_SEALED_BYTES = 64L << 20;
     private static final int BUFFER_BYTES = 1 << 18;
 
     private final Path file;
@@ -65,11 +65,11 @@ public final class Bundle {
      * @param snapshot a saved snapshot
      * @param token the cluster's token, in any format
      */
-    public void write(Path snapshot, String token, BundleContent.Folders folders, EnvelopeKey seal) {
+    public void write(Path snapshot, String token, BundleContent.Directories directories, EnvelopeKey seal) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try (PlainSnapshot plain = PlainSnapshot.of(snapshot)) {
             String sealed =
-                    EncryptedEnvelope.close(BundleContent.of(token, folders).toBytes(), seal);
+                    EncryptedEnvelope.close(BundleContent.of(token, directories).toBytes(), seal);
             try {
                 Files.deleteIfExists(part);
                 pack(plain.file(), sealed, part);
@@ -128,7 +128,7 @@ public final class Bundle {
     public BundleContent content(EnvelopeKey seal) {
         try (var zip = new ZipFile(file.toFile());
                 InputStream in = zip.getInputStream(entry(zip, SEALED))) {
-            String sealed = new String(in.readNBytes((int) MOST_SEALED_BYTES), StandardCharsets.UTF_8);
+            String sealed = new String(in.readNBytes((int) MAX_SEALED_BYTES), StandardCharsets.UTF_8);
             Optional<byte[]> opened = EncryptedEnvelope.open(sealed, seal);
             return BundleContent.parse(opened.orElseThrow(() ->
                     new SnapshotOperationFailed("%s does not decrypt the bundle %s".formatted(named(seal), file))));
@@ -191,9 +191,9 @@ public final class Bundle {
     }
 
     /** Writes the bundle's configuration and manifests to this host. */
-    public void putFiles(BundleContent content, BundleContent.Folders folders, Consumer<String> notes) {
+    public void putFiles(BundleContent content, BundleContent.Directories directories, Consumer<String> notes) {
         try {
-            content.put(folders, notes);
+            content.put(directories, notes);
         } catch (IOException e) {
             throw new SnapshotOperationFailed("the bundle's files cannot be written: " + e, e);
         }

@@ -27,8 +27,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param files the contents by name: {@code config/...} and {@code manifests/...}
  */
 public record BundleContent(String token, SortedMap<String, String> files) {
-    private static final long MOST_BYTES = 16L << 20;
-    private static final int MOST_FILES = 1000;
+    private static final long MAX_BYTES = 16L << 20;
+    private static final int MAX_FILES = 1000;
     private static final Pattern NAME = Pattern.compile("(config|manifests)(/[A-Za-z0-9_][A-Za-z0-9._ @+-]*)+");
     /** The host-specific settings. */
     private static final Set<String> OF_ONE_MACHINE =
@@ -39,7 +39,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
     }
 
     /** @param config such as {@code /etc/rancher/k3s} */
-    public record Folders(Path config, Path manifests) {
+    public record Directories(Path config, Path manifests) {
         Path place(String name) {
             int slash = name.indexOf('/');
             return (name.startsWith("config/") ? config : manifests).resolve(name.substring(slash + 1));
@@ -47,17 +47,18 @@ public record BundleContent(String token, SortedMap<String, String> files) {
     }
 
     /** Reads the content from a server's disk. */
-    static BundleContent of(String token, Folders folders) throws IOException {
+    static BundleContent of(String token, Directories directories) throws IOException {
         SortedMap<String, String> files = new TreeMap<>();
         for (String each : List.of("config.yaml", "registries.yaml")) {
-            if (Files.isRegularFile(folders.config().resolve(each))) {
-                files.put("config/" + each, Files.readString(folders.config().resolve(each)));
+            if (Files.isRegularFile(directories.config().resolve(each))) {
+                files.put(
+                        "config/" + each, Files.readString(directories.config().resolve(each)));
             }
         }
-        add("config/config.yaml.d", folders.config().resolve("config.yaml.d"), files);
-        add("manifests", folders.manifests(), files);
+        add("config/config.yaml.d", directories.config().resolve("config.yaml.d"), files);
+        add("manifests", directories.manifests(), files);
         long bytes = files.values().stream().mapToLong(String::length).sum();
-        if (bytes > MOST_BYTES || files.size() > MOST_FILES) {
+        if (bytes > MAX_BYTES || files.size() > MAX_FILES) {
             throw new SnapshotOperationFailed(
                     "%d configuration and manifest files with %d MiB exceed the limit of a bundle"
                             .formatted(files.size(), bytes >> 20));
@@ -65,14 +66,14 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         return new BundleContent(token, files);
     }
 
-    private static void add(String prefix, Path folder, SortedMap<String, String> files) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    private static void add(String prefix, Path directory, SortedMap<String, String> files) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return;
         }
-        try (Stream<Path> found = Files.walk(folder)) {
+        try (Stream<Path> found = Files.walk(directory)) {
             for (Path file :
-                    found.filter(Files::isRegularFile).limit(MOST_FILES + 1).toList()) {
-                String name = prefix + "/" + folder.relativize(file);
+                    found.filter(Files::isRegularFile).limit(MAX_FILES + 1).toList()) {
+                String name = prefix + "/" + directory.relativize(file);
                 if (NAME.matcher(name).matches()) {
                     files.put(name, Files.readString(file));
                 }
@@ -108,9 +109,9 @@ public record BundleContent(String token, SortedMap<String, String> files) {
      * Writes the configuration and manifests to disk. An existing file that differs is kept, and the bundle's version is written next to
      * it. Host-specific settings are commented out.
      */
-    void put(Folders folders, Consumer<String> notes) throws IOException {
+    void put(Directories directories, Consumer<String> notes) throws IOException {
         for (var entry : files.entrySet()) {
-            Path target = folders.place(entry.getKey());
+            Path target = directories.place(entry.getKey());
             String text = isConfiguration(entry.getKey()) ? forAnyMachine(entry.getValue()) : entry.getValue();
             if (Files.exists(target) && Files.readString(target).equals(text)) {
                 continue;

@@ -26,19 +26,19 @@ import tools.jackson.databind.node.ObjectNode;
 /** Inspects the snapshots on this host's disk, with or without a running server. Not thread-safe. */
 public final class LocalSnapshots {
     /** Snapshots are compared in memory, at about 200 bytes per key. */
-    private static final int MOST_COMPARED_KEYS = 2_000_000;
+    private static final int MAX_COMPARED_KEYS = 2_000_000;
 
     /** The start of the text that reports a token mismatch. */
     public static final String UNFIT = "does not fit";
 
     private static final int SHOWN_CANDIDATES = 10;
 
-    private final Path folder;
+    private final Path directory;
     private final Consumer<String> notes;
 
     /** @param notes receives the resolved name, if the snapshot was not named exactly */
-    public LocalSnapshots(Path folder, Consumer<String> notes) {
-        this.folder = folder;
+    public LocalSnapshots(Path directory, Consumer<String> notes) {
+        this.directory = directory;
         this.notes = notes;
     }
 
@@ -55,7 +55,7 @@ public final class LocalSnapshots {
         boolean isPath = path.getNameCount() > 1 || path.isAbsolute();
         Path place = isPath && path.toAbsolutePath().getParent() != null
                 ? path.toAbsolutePath().getParent()
-                : folder;
+                : directory;
         List<SavedSnapshot> all = new SnapshotCatalogue(place).list();
         return switch (SnapshotMatch.of(path.getFileName().toString(), all, ZoneId.systemDefault())) {
             case SnapshotMatch.Found<SavedSnapshot> found -> {
@@ -140,8 +140,8 @@ public final class LocalSnapshots {
     }
 
     private static String takenAt(Path file) {
-        Path folder = file.toAbsolutePath().getParent();
-        return new SnapshotCatalogue(folder == null ? file : folder)
+        Path directory = file.toAbsolutePath().getParent();
+        return new SnapshotCatalogue(directory == null ? file : directory)
                 .list().stream()
                         .filter(each -> each.name().text().equals(String.valueOf(file.getFileName())))
                         .findFirst()
@@ -196,11 +196,11 @@ public final class LocalSnapshots {
                 String key = record.key().bytes().utf8();
                 if (isDeletion) {
                     alive.remove(key);
-                } else if (alive.size() < MOST_COMPARED_KEYS) {
+                } else if (alive.size() < MAX_COMPARED_KEYS) {
                     alive.put(key, sum(record.value()));
                 } else {
-                    throw new SnapshotOperationFailed("snapshots of more than %d keys are too large to be compared"
-                            .formatted(MOST_COMPARED_KEYS));
+                    throw new SnapshotOperationFailed(
+                            "snapshots of more than %d keys are too large to be compared".formatted(MAX_COMPARED_KEYS));
                 }
             });
         }

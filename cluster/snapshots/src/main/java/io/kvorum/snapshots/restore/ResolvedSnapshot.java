@@ -24,12 +24,12 @@ public final class ResolvedSnapshot implements AutoCloseable {
     /**
      * Downloads a snapshot from S3.
      *
-     * @param folder the parent of a new private directory for the copy
+     * @param directory the parent of a new private directory for the copy
      * @throws SnapshotOperationFailed if no snapshot matches, or the download fails
      */
-    public static ResolvedSnapshot inBucket(BucketDownload bucket, String text, Path folder) {
+    public static ResolvedSnapshot inBucket(BucketDownload bucket, String text, Path directory) {
         try {
-            Path own = Files.createTempDirectory(folder, "snapshot-");
+            Path own = Files.createTempDirectory(directory, "snapshot-");
             try {
                 BucketDownload.Copy copy = bucket.fetch(text, own);
                 return new ResolvedSnapshot(copy.file(), copy.location(), true);
@@ -38,7 +38,8 @@ public final class ResolvedSnapshot implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new SnapshotOperationFailed("cannot create a copy of the snapshot in %s: %s".formatted(folder, e), e);
+            throw new SnapshotOperationFailed(
+                    "cannot create a copy of the snapshot in %s: %s".formatted(directory, e), e);
         }
     }
 
@@ -53,11 +54,11 @@ public final class ResolvedSnapshot implements AutoCloseable {
 
     @Override
     public void close() {
-        Path folder = file.getParent();
-        if (isCopy && folder != null) {
+        Path directory = file.getParent();
+        if (isCopy && directory != null) {
             try {
                 Files.deleteIfExists(file);
-                Files.deleteIfExists(folder);
+                Files.deleteIfExists(directory);
             } catch (IOException e) {
                 throw new SnapshotOperationFailed(
                         "cannot delete the copy %s, which contains secrets".formatted(file), e);

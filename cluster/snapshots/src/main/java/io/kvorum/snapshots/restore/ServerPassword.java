@@ -21,10 +21,10 @@ public final class ServerPassword {
      * @return if neither matches, the given token's password, or else the other's; empty if there is none
      * @throws SnapshotOperationFailed if a token cannot be read
      */
-    public static Optional<String> fitting(Inspection snapshot, Path serverFolder, @Nullable String given) {
-        Optional<String> wanted = of(serverFolder, given);
+    public static Optional<String> fitting(Inspection snapshot, Path serverDirectory, @Nullable String given) {
+        Optional<String> wanted = of(serverDirectory, given);
         if (SnapshotBootstrapData.open(snapshot, wanted) instanceof SnapshotBootstrapData.Unfit) {
-            Optional<String> present = of(serverFolder, null);
+            Optional<String> present = of(serverDirectory, null);
             if (SnapshotBootstrapData.open(snapshot, present) instanceof SnapshotBootstrapData.Opened) {
                 return present;
             }
@@ -37,8 +37,8 @@ public final class ServerPassword {
      *
      * @throws SnapshotOperationFailed if the token cannot be read
      */
-    static Optional<String> of(Path serverFolder, @Nullable String given) {
-        Path file = serverFolder.resolve("token");
+    static Optional<String> of(Path serverDirectory, @Nullable String given) {
+        Path file = serverDirectory.resolve("token");
         try {
             if (given != null) {
                 return Optional.of(ServerToken.parse(given).password());

@@ -11,12 +11,12 @@ public interface TokenSelection {
     Optional<String> password(Inspection snapshot);
 
     /** Exactly this token, even if another would match; without one, the token in the server's directory. */
-    static TokenSelection exactly(Path serverFolder, @Nullable String token) {
-        return snapshot -> ServerPassword.of(serverFolder, token);
+    static TokenSelection exactly(Path serverDirectory, @Nullable String token) {
+        return snapshot -> ServerPassword.of(serverDirectory, token);
     }
 
     /** A token that may predate a rotation; see {@link ServerPassword#fitting}. */
-    static TokenSelection ofSettings(Path serverFolder, @Nullable String token) {
-        return snapshot -> ServerPassword.fitting(snapshot, serverFolder, token);
+    static TokenSelection ofSettings(Path serverDirectory, @Nullable String token) {
+        return snapshot -> ServerPassword.fitting(snapshot, serverDirectory, token);
     }
 }

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BundleContentTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void configurationAndManifestsAreRestoredWithoutTheOriginalHostsAddresses() throws IOException {
-        BundleContent.Folders from = folders("from");
+        BundleContent.Directories from = directories("from");
         write(
                 from.config().resolve("config.yaml"),
                 "server: https://10.0.0.1:6443\nnode-ip:\n  - 10.0.0.2\ntls-san: [a]\n");
@@ -28,7 +28,7 @@ class BundleContentTest {
 
         BundleContent content =
                 BundleContent.parse(BundleContent.of("K10x::server:p", from).toBytes());
-        BundleContent.Folders to = folders("to");
+        BundleContent.Directories to = directories("to");
         content.put(to, note -> {});
 
         assertThat(content.token()).isEqualTo("K10x::server:p");
@@ -45,7 +45,7 @@ class BundleContentTest {
 
     @Test
     void anExistingFileThatDiffersIsKept() throws IOException {
-        BundleContent.Folders to = folders("to");
+        BundleContent.Directories to = directories("to");
         write(to.config().resolve("registries.yaml"), "mine");
         List<String> notes = new ArrayList<>();
 
@@ -67,9 +67,10 @@ class BundleContentTest {
                 .containsExactly("config/y");
     }
 
-    private BundleContent.Folders folders(String name) {
-        return new BundleContent.Folders(
-                folder.resolve(name).resolve("config"), folder.resolve(name).resolve("manifests"));
+    private BundleContent.Directories directories(String name) {
+        return new BundleContent.Directories(
+                directory.resolve(name).resolve("config"),
+                directory.resolve(name).resolve("manifests"));
     }
 
     private static void write(Path file, String text) throws IOException {

@@ -17,34 +17,35 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ServerPasswordTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void aServerWhoseTokenWasRotated() throws IOException {
-        Files.writeString(folder.resolve("token"), "present\n");
+        Files.writeString(directory.resolve("token"), "present\n");
     }
 
     /** Simulates a config.yaml that was not updated. */
     @Test
     void aSnapshotAfterARotationOpensDespiteAnOldConfiguredToken() {
-        assertThat(ServerPassword.fitting(sealedTo("present"), folder, "former"))
+        assertThat(ServerPassword.fitting(sealedTo("present"), directory, "former"))
                 .contains("present");
     }
 
     @Test
     void aSnapshotBeforeARotationOpensWithTheOldToken() {
-        assertThat(ServerPassword.fitting(sealedTo("former"), folder, "former")).contains("former");
+        assertThat(ServerPassword.fitting(sealedTo("former"), directory, "former"))
+                .contains("former");
     }
 
     @Test
     void ifNeitherTokenMatchesTheGivenOneIsReported() {
-        assertThat(ServerPassword.fitting(sealedTo("another"), folder, "former"))
+        assertThat(ServerPassword.fitting(sealedTo("another"), directory, "former"))
                 .contains("former");
-        assertThat(ServerPassword.fitting(sealedTo("another"), folder, null)).contains("present");
+        assertThat(ServerPassword.fitting(sealedTo("another"), directory, null)).contains("present");
     }
 
     private Inspection sealedTo(String password) {
-        Path snapshot = folder.resolve("on-demand-h1-1");
+        Path snapshot = directory.resolve("on-demand-h1-1");
         String sealed = BootstrapCipher.encrypt(password, "{}".getBytes(StandardCharsets.UTF_8));
         SnapshotWriter.write(snapshot, new FakeSnapshotContent(Map.of(BootstrapCipher.storageKey(password), sealed)));
         return Inspection.of(snapshot);

@@ -41,13 +41,13 @@ public final class CertificateSigningController extends KeyedController {
     private void sign(CertificateSigningRequest request) {
         switch (signers.examine(request.getSpec())) {
             case Verdict.ForOthers _ -> {}
-            case Verdict.Unacceptable refused ->
+            case Verdict.Unacceptable rejected ->
                 context.api()
                         .updateStatus(Conditions.with(
                                 request,
                                 Conditions.FAILED,
                                 "SignerValidationFailure",
-                                refused.reason(),
+                                rejected.reason(),
                                 context.clock().instant()));
             case Verdict.Acceptable _ -> {
                 byte[] certificate = signers.sign(request.getSpec()).getBytes(StandardCharsets.US_ASCII);

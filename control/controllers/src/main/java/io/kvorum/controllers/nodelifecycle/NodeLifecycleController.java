@@ -38,7 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class NodeLifecycleController extends KeyedController {
     private static final Duration LONGEST_PERIOD = Duration.ofSeconds(5);
-    private static final double MOST_DOWN = 0.55;
+    private static final double MAX_DOWN = 0.55;
     private static final String LEASES = "kube-node-lease";
     private static final List<String> CONDITIONS = List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure");
 
@@ -197,7 +197,7 @@ public final class NodeLifecycleController extends KeyedController {
      * the load, so no pods are evicted. Above 50 nodes, upstream only slows eviction to one node per 100 seconds.
      */
     static boolean isDisrupted(int down, int nodes) {
-        return down >= nodes || (down > 2 && down >= MOST_DOWN * nodes);
+        return down >= nodes || (down > 2 && down >= MAX_DOWN * nodes);
     }
 
     /** Writes taints and pod CIDRs together, because a new node needs both. A conflict is thrown, and the node is reconciled again. */

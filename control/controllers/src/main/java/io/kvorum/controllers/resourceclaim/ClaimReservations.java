@@ -87,7 +87,7 @@ public final class ClaimReservations extends KeyedController {
             pods.byIndex(BY_CLAIM, key.toString()).stream()
                     .filter(pod -> PodState.isScheduled(pod) && !isDone(pod))
                     .filter(pod -> !PodResourceClaims.isReservedFor(pod, claim))
-                    .limit(Math.max(0, PodResourceClaims.MOST_CONSUMERS - consumers.size()))
+                    .limit(Math.max(0, PodResourceClaims.MAX_CONSUMERS - consumers.size()))
                     .map(PodResourceClaims::consumer)
                     .forEach(consumers::add);
         }

@@ -20,9 +20,9 @@ import java.util.Optional;
 /** Searches one node, with backtracking, for devices that satisfy all claims of a pod. Deterministic, single-use and not thread-safe. */
 public final class Allocator {
     /** Bounds the search, which delays other pods. */
-    private static final int MOST_STEPS = 100_000;
+    private static final int MAX_STEPS = 100_000;
     /** The maximum number of results in a claim's status. */
-    private static final int MOST_DEVICES = 32;
+    private static final int MAX_DEVICES = 32;
 
     /** One of the devices that a claim gets. */
     record Choice(int claim, RequestedDevices wanted, PublishedDevice device) {}
@@ -85,7 +85,7 @@ public final class Allocator {
             List<PublishedDevice> candidates = matching.computeIfAbsent(wanted, this::match);
             int count = wanted.isAll() ? candidates.size() : wanted.count();
             if (count > 0
-                    && count <= Math.min(candidates.size(), MOST_DEVICES)
+                    && count <= Math.min(candidates.size(), MAX_DEVICES)
                     && pick(index, wanted, candidates, 0, count)) {
                 return true;
             }
@@ -112,13 +112,13 @@ public final class Allocator {
 
     private boolean take(Choice choice) {
         steps++;
-        if (steps > MOST_STEPS) {
+        if (steps > MAX_STEPS) {
             throw new AllocationFailed(
                     "too many device combinations to search; request fewer devices or use fewer constraints");
         }
         long ofClaim =
                 chosen.stream().filter(each -> each.claim() == choice.claim()).count();
-        boolean isTaken = ofClaim < MOST_DEVICES
+        boolean isTaken = ofClaim < MAX_DEVICES
                 && fitsOthers(choice)
                 && (choice.wanted().isAdmin() || use.take(choice.device().id()));
         if (isTaken) {

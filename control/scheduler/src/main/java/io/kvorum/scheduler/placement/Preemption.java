@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param broken the number of victims that violate a PodDisruptionBudget
  */
 public record Preemption(String node, List<PodInfo> victims, long broken) {
-    private static final Comparator<PodInfo> MOST_IMPORTANT_FIRST =
+    private static final Comparator<PodInfo> MAX_IMPORTANT_FIRST =
             Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(PodInfo::startTime);
     private static final Comparator<Preemption> MILDEST = Comparator.comparingLong(Preemption::broken)
             .thenComparingInt(choice ->
@@ -31,7 +31,7 @@ public record Preemption(String node, List<PodInfo> victims, long broken) {
             .thenComparingInt(choice -> choice.victims.size())
             .thenComparing(
                     choice -> choice.victims.stream()
-                            .min(MOST_IMPORTANT_FIRST)
+                            .min(MAX_IMPORTANT_FIRST)
                             .orElseThrow()
                             .startTime(),
                     Comparator.reverseOrder())
@@ -124,7 +124,7 @@ public record Preemption(String node, List<PodInfo> victims, long broken) {
     private static @Nullable Preemption on(
             PodInfo pod, NodeInfo node, ClusterState cluster, DisruptionBudgets budgets) {
         List<PodInfo> lesser = lesser(pod, node);
-        lesser.sort(MOST_IMPORTANT_FIRST);
+        lesser.sort(MAX_IMPORTANT_FIRST);
         Set<String> isProtected = budgets.broken(lesser);
         lesser.sort(Comparator.comparing(each -> !isProtected.contains(each.uid())));
         List<PodInfo> victims = cluster.fewestToRemove(

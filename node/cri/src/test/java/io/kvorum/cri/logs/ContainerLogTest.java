@@ -22,14 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ContainerLogTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> seen = new ArrayList<>();
     private Path log;
 
     @BeforeEach
     void writeLog() {
-        log = folder.resolve("0.log");
+        log = directory.resolve("0.log");
         add("one");
         add("two");
     }
@@ -87,8 +87,8 @@ class ContainerLogTest {
 
     @Test
     void aLinkInPlaceOfTheLogIsNotFollowed() throws Exception {
-        Files.move(log, folder.resolve("secret"));
-        Files.createSymbolicLink(log, folder.resolve("secret"));
+        Files.move(log, directory.resolve("secret"));
+        Files.createSymbolicLink(log, directory.resolve("secret"));
 
         assertThatThrownBy(() -> read(Optional.empty(), () -> false)).isInstanceOf(IOException.class);
         assertThat(seen).isEmpty();
@@ -142,7 +142,7 @@ class ContainerLogTest {
 
     private void rotate() {
         try {
-            Files.move(log, folder.resolve("0.log.1"), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(log, directory.resolve("0.log.1"), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -58,8 +58,7 @@ public final class ApiCsiNodePublisher implements CsiNodePublisher {
                 .withName(driver)
                 .withNodeID(info.id())
                 .withTopologyKeys(info.topology().keySet().stream().toList())
-                .withAllocatable(
-                        info.mostVolumes().map(VolumeNodeResources::new).orElse(null))
+                .withAllocatable(info.maxVolumes().map(VolumeNodeResources::new).orElse(null))
                 .build();
         if (!replace(driver, Optional.of(entry))) {
             api.createIfAbsent(fresh(node));

@@ -89,11 +89,11 @@ public final class ApiObjects implements ClusterObjects {
     public Optional<VolumeAttachment> attachment(String name) {
         try {
             return api.find(VolumeAttachment.class, ObjectKey.ofCluster(name));
-        } catch (KubernetesClientException refused) {
-            if (refused.getCode() == 403) {
+        } catch (KubernetesClientException rejected) {
+            if (rejected.getCode() == 403) {
                 return Optional.empty();
             }
-            throw refused;
+            throw rejected;
         }
     }
 

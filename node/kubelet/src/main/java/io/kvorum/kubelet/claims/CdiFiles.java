@@ -29,9 +29,9 @@ import tools.jackson.databind.ObjectMapper;
  * Reads Container Device Interface (CDI) spec files. The kubelet does this itself because containerd supports CDI only from 1.7.
  * Thread-safe.
  *
- * @param folders in ascending order of priority
+ * @param directories in ascending order of priority
  */
-record CdiFiles(List<Path> folders) {
+record CdiFiles(List<Path> directories) {
     private static final Logger LOG = LoggerFactory.getLogger(CdiFiles.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The container edits that CRI cannot express. */
@@ -64,7 +64,7 @@ record CdiFiles(List<Path> folders) {
                 }
             }
             if (file.isEmpty() || device.isEmpty()) {
-                throw new IOException("device %s is not in any CDI spec file in %s".formatted(name, folders));
+                throw new IOException("device %s is not in any CDI spec file in %s".formatted(name, directories));
             }
             edits.add(checked(name, file.get().path("containerEdits")));
             edits.add(checked(name, device.get().path("containerEdits")));
@@ -76,8 +76,8 @@ record CdiFiles(List<Path> folders) {
 
     private List<JsonNode> read() throws IOException {
         List<JsonNode> all = new ArrayList<>();
-        for (Path folder : folders.stream().filter(Files::isDirectory).toList()) {
-            try (Stream<Path> files = Files.list(folder)) {
+        for (Path directory : directories.stream().filter(Files::isDirectory).toList()) {
+            try (Stream<Path> files = Files.list(directory)) {
                 for (Path file : files.sorted().toList()) {
                     if (file.toString().matches(".*\\.(json|ya?ml)") && Files.isRegularFile(file)) {
                         all.add(read(file));

@@ -47,12 +47,12 @@ public final class DraManager {
     /** Terminated pods. Without this, two pods that terminate together would each leave their shared claim to the other. */
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
-    /** @param cdiFolders the CDI spec directories, in ascending order of priority */
-    public DraManager(NodePaths paths, ClusterObjects objects, DraDrivers drivers, List<Path> cdiFolders) {
+    /** @param cdiDirectories the CDI spec directories, in ascending order of priority */
+    public DraManager(NodePaths paths, ClusterObjects objects, DraDrivers drivers, List<Path> cdiDirectories) {
         this.paths = paths;
         this.objects = objects;
         this.drivers = drivers;
-        this.files = new CdiFiles(cdiFolders);
+        this.files = new CdiFiles(cdiDirectories);
     }
 
     /**
@@ -80,8 +80,8 @@ public final class DraManager {
 
     /** The claims as they were when the pod started, so that they stay available without the API server. */
     private List<ClaimRecord> claims(Pod pod) throws IOException {
-        Path folder = paths.pod(pod.getMetadata().getUid());
-        List<ClaimRecord> known = ClaimRecord.in(folder);
+        Path directory = paths.pod(pod.getMetadata().getUid());
+        List<ClaimRecord> known = ClaimRecord.in(directory);
         if (!known.isEmpty()) {
             return known;
         }
@@ -93,7 +93,7 @@ public final class DraManager {
         }
         if (!claims.isEmpty()) {
             // From here on the claims must be unprepared later, even if a driver returns an error.
-            ClaimRecord.write(folder, claims);
+            ClaimRecord.write(directory, claims);
         }
         return claims;
     }
@@ -200,8 +200,8 @@ public final class DraManager {
      * @throws IOException if a driver fails to unprepare a claim
      */
     public void release(String podUid) throws IOException {
-        Path folder = paths.pod(podUid);
-        List<ClaimRecord> claims = ClaimRecord.in(folder);
+        Path directory = paths.pod(podUid);
+        List<ClaimRecord> claims = ClaimRecord.in(directory);
         if (claims.isEmpty()) {
             return;
         }
@@ -215,7 +215,7 @@ public final class DraManager {
                 }
             });
         }
-        ClaimRecord.delete(folder);
+        ClaimRecord.delete(directory);
         ended.remove(podUid);
     }
 

@@ -21,10 +21,10 @@ final class CniStateCleanup {
     /** One file per address; the directory also has a lock file and the last allocated address. */
     private static final String ADDRESS = "[0-9.]+|[0-9a-f:]*:[0-9a-f:]*";
 
-    private final Path folder;
+    private final Path directory;
 
-    CniStateCleanup(Path folder) {
-        this.folder = folder;
+    CniStateCleanup(Path directory) {
+        this.directory = directory;
     }
 
     /** Removes cached results that are not valid JSON, which keep containerd from removing their sandbox. It does not need them. */
@@ -38,7 +38,7 @@ final class CniStateCleanup {
     }
 
     private void remove(String part, Predicate<Path> which) {
-        Path place = folder.resolve(part);
+        Path place = directory.resolve(part);
         if (!Files.isDirectory(place)) {
             return;
         }

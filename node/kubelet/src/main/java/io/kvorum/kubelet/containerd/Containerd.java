@@ -107,13 +107,13 @@ public final class Containerd implements AutoCloseable {
     private boolean writeConfiguration() {
         Path file = settings.paths().containerdConfig();
         try {
-            for (Path folder : List.of(
+            for (Path directory : List.of(
                     file.getParent(),
                     settings.paths().registryHosts(),
                     settings.cni().configurations(),
                     settings.paths().containerdRoot(),
                     settings.paths().containerdRun())) {
-                Files.createDirectories(folder);
+                Files.createDirectories(directory);
             }
             programs.linkInto(settings.paths().run(), settings.programs());
             if (settings.cni().equals(CniDirectories.USUAL)) {

@@ -32,7 +32,7 @@ public final class ImageArchives {
 
     private static final Pattern TAG = Pattern.compile(":[^:/@]+$");
 
-    private final Path folder;
+    private final Path directory;
     private final Path onDemand;
     private final Path notes;
     private final Path ctr;
@@ -41,7 +41,7 @@ public final class ImageArchives {
 
     /** @param onDemand a directory of archives that few nodes need; see {@link #bring} */
     public ImageArchives(ContainerdSettings settings, Path onDemand) {
-        this.folder = settings.paths().images();
+        this.directory = settings.paths().images();
         this.onDemand = onDemand;
         this.notes = settings.paths().containerdRoot().resolve("imported-archives");
         this.ctr = settings.programs().ctr();
@@ -58,7 +58,7 @@ public final class ImageArchives {
     public int importNew() {
         Properties imported = readNotes();
         int count = 0;
-        for (Path archive : archives(folder)) {
+        for (Path archive : archives(directory)) {
             String name = archive.getFileName().toString();
             String mark = markOf(archive);
             if (!mark.isEmpty() && !mark.equals(imported.getProperty(name))) {
@@ -104,7 +104,7 @@ public final class ImageArchives {
     public boolean bringBack(String image) {
         String name = ImageArchive.fullName(image);
         Properties imported = readNotes();
-        return archives(folder).stream()
+        return archives(directory).stream()
                 .filter(archive -> Stream.of(imported.getProperty(CONTENT + archive.getFileName(), "")
                                 .split(" "))
                         .anyMatch(name::equals))
@@ -162,22 +162,22 @@ public final class ImageArchives {
     /** The imported images of the archives that still exist. */
     public Set<String> images() {
         Properties imported = readNotes();
-        return archives(folder).stream()
+        return archives(directory).stream()
                 .map(archive -> imported.getProperty(CONTENT + archive.getFileName(), ""))
                 .flatMap(names -> Stream.of(names.split(" ")))
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
     }
 
-    private static List<Path> archives(Path folder) {
-        if (!Files.isDirectory(folder)) {
+    private static List<Path> archives(Path directory) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return new ArrayList<>(
                     files.filter(ImageArchives::isArchive).sorted().toList());
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("folder", folder).setCause(failure).log("failed to list the image archives");
+            LOG.atWarn().addKeyValue("folder", directory).setCause(failure).log("failed to list the image archives");
             return List.of();
         }
     }

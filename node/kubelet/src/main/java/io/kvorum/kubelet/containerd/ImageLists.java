@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageLists {
     private static final Logger LOG = LoggerFactory.getLogger(ImageLists.class);
 
-    private final Path folder;
+    private final Path directory;
     private final Consumer<String> puller;
     /** The content of each list when it was last pulled. */
     private final Map<Path, String> pulled = new HashMap<>();
@@ -28,8 +28,8 @@ public final class ImageLists {
     private final Set<Path> failed = new HashSet<>();
 
     /** @param puller pulls an image from its registry, or throws */
-    public ImageLists(Path folder, Consumer<String> puller) {
-        this.folder = folder;
+    public ImageLists(Path directory, Consumer<String> puller) {
+        this.directory = directory;
         this.puller = puller;
     }
 
@@ -51,15 +51,15 @@ public final class ImageLists {
     }
 
     private List<Path> lists() {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".txt"))
                     .sorted()
                     .toList();
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("folder", folder).setCause(failure).log("failed to find the image lists");
+            LOG.atWarn().addKeyValue("folder", directory).setCause(failure).log("failed to find the image lists");
             return List.of();
         }
     }

@@ -61,26 +61,26 @@ public final class CsiMounter {
     private final ClusterObjects objects;
     private final CsiDrivers drivers;
     private final Mounts mounts;
-    private final CsiPaths folders;
+    private final CsiPaths directories;
     private final Attachments attachments;
-    private final Duration patience;
+    private final Duration timeout;
     private final VolumeLock turns = new VolumeLock(LONGEST_TURN);
     private final CsiUnmounter returns;
 
-    /** @param patience the time that a pod waits for a driver or an attachment before it reports an error */
-    public CsiMounter(NodePaths paths, ClusterObjects objects, CsiDrivers drivers, Mounts mounts, Duration patience) {
+    /** @param timeout the time that a pod waits for a driver or an attachment before it reports an error */
+    public CsiMounter(NodePaths paths, ClusterObjects objects, CsiDrivers drivers, Mounts mounts, Duration timeout) {
         this.objects = objects;
         this.drivers = drivers;
         this.mounts = mounts;
-        this.folders = new CsiPaths(paths);
+        this.directories = new CsiPaths(paths);
         this.attachments = new Attachments(objects);
-        this.patience = patience;
-        this.returns = new CsiUnmounter(folders, drivers, turns, mounts);
+        this.timeout = timeout;
+        this.returns = new CsiUnmounter(directories, drivers, turns, mounts);
     }
 
     /** Mounts the volume of a claim. */
     public MountedVolume mount(Pod pod, ClaimedVolume claimed, boolean readOnly) throws IOException {
-        Job job = job(pod, CsiVolume.of(claimed.volume(), readOnly), patience);
+        Job job = job(pod, CsiVolume.of(claimed.volume(), readOnly), timeout);
         MountedVolume place = mount(job);
         expand(job, claimed);
         return place;
@@ -88,20 +88,20 @@ public final class CsiMounter {
 
     /** Mounts an inline ephemeral volume. */
     public MountedVolume mountInline(Pod pod, Volume volume) throws IOException {
-        return mount(job(pod, CsiVolume.inline(pod, volume), patience));
+        return mount(job(pod, CsiVolume.inline(pod, volume), timeout));
     }
 
     /** Returns the path of a mounted volume. Republishes it if the driver requires that, and expands it if it has grown. */
     public Path refresh(Pod pod, ClaimedVolume claimed, boolean readOnly) {
         CsiVolume volume = CsiVolume.of(claimed.volume(), readOnly);
         refresh(pod, volume, Optional.of(claimed));
-        return folders.target(inPod(pod, volume));
+        return directories.target(inPod(pod, volume));
     }
 
     public Path refreshInline(Pod pod, Volume volume) {
         CsiVolume inline = CsiVolume.inline(pod, volume);
         refresh(pod, inline, Optional.empty());
-        return folders.target(inPod(pod, inline));
+        return directories.target(inPod(pod, inline));
     }
 
     private static InPod inPod(Pod pod, CsiVolume volume) {
@@ -160,11 +160,11 @@ public final class CsiMounter {
 
     private MountedVolume mount(Job job) throws IOException {
         CsiVolume volume = job.volume();
-        Path target = folders.target(job.inPod());
+        Path target = directories.target(job.inPod());
         VolumeRecord record = record(job);
         turns.take(record, () -> {
             // From here on the volume must be released later, even if the driver returns an error.
-            record.write(folders.of(job.inPod()));
+            record.write(directories.of(job.inPod()));
             if (!mounts.isMounted(target)) {
                 stage(job);
                 publish(job);
@@ -191,7 +191,7 @@ public final class CsiMounter {
     private Optional<Path> staging(Job job) {
         return job.volume().isInline() || !job.abilities().contains(Ability.STAGE)
                 ? Optional.empty()
-                : Optional.of(folders.staging(
+                : Optional.of(directories.staging(
                         job.inPod(), job.volume().driver(), job.volume().handle()));
     }
 
@@ -201,7 +201,7 @@ public final class CsiMounter {
             Files.createDirectories(staging.get());
             // K3s's kubelet expects the record there after a migration back to K3s.
             record(job)
-                    .write(folders.ofNode(
+                    .write(directories.ofNode(
                             job.inPod(), job.volume().driver(), job.volume().handle()));
             job.driver()
                     .stage(
@@ -212,7 +212,7 @@ public final class CsiMounter {
     }
 
     private void publish(Job job) throws IOException {
-        Path target = folders.target(job.inPod());
+        Path target = directories.target(job.inPod());
         Files.createDirectories(target.resolveSibling("."));
         Map<String, String> tokens = job.settings().tokens(job.pod(), objects);
         Map<String, String> secrets =
@@ -294,7 +294,7 @@ public final class CsiMounter {
                     () -> job.driver()
                             .expand(
                                     job.subject(),
-                                    folders.target(job.inPod()),
+                                    directories.target(job.inPod()),
                                     staging(job),
                                     bytes,
                                     secret(job.volume().secrets().expand())));

@@ -105,19 +105,19 @@ final class CsiNodeClient {
     }
 
     /** Stages the volume for all its pods on this node, in an existing empty directory. */
-    void stage(Subject volume, Path folder, Map<String, String> secrets) {
+    void stage(Subject volume, Path directory, Map<String, String> secrets) {
         WireMessage request = WireMessage.EMPTY
                 .with(1, volume.handle())
                 .with(2, volume.attachment())
-                .with(3, folder.toString())
+                .with(3, directory.toString())
                 .with(4, volume.access())
                 .with(5, secrets)
                 .with(6, volume.settings());
         socket.call(NODE, "NodeStageVolume", request, SLOW);
     }
 
-    void unstage(String handle, Path folder) {
-        socket.call(NODE, "NodeUnstageVolume", WireMessage.EMPTY.with(1, handle).with(2, folder.toString()), SLOW);
+    void unstage(String handle, Path directory) {
+        socket.call(NODE, "NodeUnstageVolume", WireMessage.EMPTY.with(1, handle).with(2, directory.toString()), SLOW);
     }
 
     /** @param target created by the driver; its parent directory must exist */

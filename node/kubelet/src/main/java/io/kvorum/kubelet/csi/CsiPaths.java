@@ -29,16 +29,16 @@ record CsiPaths(NodePaths paths) {
     }
 
     /** The CSI volume whose target path is this directory. */
-    Optional<InPod> at(Path folder) {
-        if (!folder.startsWith(paths.pods())) {
+    Optional<InPod> at(Path directory) {
+        if (!directory.startsWith(paths.pods())) {
             return Optional.empty();
         }
-        Path below = paths.pods().relativize(folder);
+        Path below = paths.pods().relativize(directory);
         return Optional.of(below)
                 .filter(path -> path.getNameCount() == 5)
                 .map(path ->
                         new InPod(path.getName(0).toString(), path.getName(3).toString(), false))
-                .filter(volume -> target(volume).equals(folder));
+                .filter(volume -> target(volume).equals(directory));
     }
 
     /** The directory of a staged volume's node-level record. */
@@ -55,8 +55,8 @@ record CsiPaths(NodePaths paths) {
         }
         List<Path> places = new ArrayList<>();
         for (String driver : Directories.names(drivers())) {
-            Path folder = drivers().resolve(driver);
-            Directories.names(folder).forEach(handle -> places.add(folder.resolve(handle)));
+            Path directory = drivers().resolve(driver);
+            Directories.names(directory).forEach(handle -> places.add(directory.resolve(handle)));
         }
         return places;
     }

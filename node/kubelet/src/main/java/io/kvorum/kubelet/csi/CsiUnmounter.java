@@ -11,20 +11,20 @@ import java.util.Optional;
 
 /** Unpublishes and unstages CSI volumes, using only the records on disk. Thread-safe. */
 final class CsiUnmounter {
-    private final CsiPaths folders;
+    private final CsiPaths directories;
     private final CsiDrivers drivers;
     private final VolumeLock turns;
     private final Mounts mounts;
 
-    CsiUnmounter(CsiPaths folders, CsiDrivers drivers, VolumeLock turns, Mounts mounts) {
-        this.folders = folders;
+    CsiUnmounter(CsiPaths directories, CsiDrivers drivers, VolumeLock turns, Mounts mounts) {
+        this.directories = directories;
         this.drivers = drivers;
         this.mounts = mounts;
         this.turns = turns;
     }
 
     void release(String podUid) throws IOException {
-        for (InPod volume : folders.ofPod(podUid)) {
+        for (InPod volume : directories.ofPod(podUid)) {
             Optional<VolumeRecord> record = recordOf(volume);
             if (record.isPresent()) {
                 release(record.get(), volume);
@@ -35,7 +35,7 @@ final class CsiUnmounter {
     /** Also empty if the record is corrupt and nothing is left to release, as after a power failure. */
     private Optional<VolumeRecord> recordOf(InPod volume) throws IOException {
         try {
-            return VolumeRecord.in(folders.of(volume));
+            return VolumeRecord.in(directories.of(volume));
         } catch (CorruptVolumeRecord damaged) {
             Optional<VolumeRecord> ofNode = recordOfNode(volume);
             if (ofNode.isEmpty()) {
@@ -47,7 +47,7 @@ final class CsiUnmounter {
 
     /** The record that was written when the volume was staged. */
     private Optional<VolumeRecord> recordOfNode(InPod volume) throws IOException {
-        for (Path place : folders.ofNode(volume)) {
+        for (Path place : directories.ofNode(volume)) {
             try {
                 Optional<VolumeRecord> record =
                         VolumeRecord.in(place).filter(each -> each.volume().equals(volume.volume()));
@@ -62,13 +62,13 @@ final class CsiUnmounter {
     }
 
     private void forget(InPod volume, CorruptVolumeRecord damaged) throws IOException {
-        Path target = folders.target(volume);
+        Path target = directories.target(volume);
         if (mounts.isMounted(target)) {
             throw damaged;
         }
         // Never recursively, because the content may be the volume's data.
         Files.deleteIfExists(target);
-        VolumeRecord.delete(folders.of(volume));
+        VolumeRecord.delete(directories.of(volume));
     }
 
     private void release(VolumeRecord record, InPod volume) throws IOException {
@@ -79,14 +79,14 @@ final class CsiUnmounter {
                                 .formatted(record.volume(), record.driver())));
         try {
             turns.take(record, () -> {
-                Path target = folders.target(volume);
+                Path target = directories.target(volume);
                 driver.unpublish(record.handle(), target);
                 // Never recursively, because the content may be the volume's data.
                 Files.deleteIfExists(target);
                 if (!record.isInline() && !isElsewhere(record, volume)) {
                     unstage(driver, record, volume);
                 }
-                VolumeRecord.delete(folders.of(volume));
+                VolumeRecord.delete(directories.of(volume));
             });
         } catch (SetupFailed failure) {
             throw new IOException(failure.message(), failure);
@@ -95,7 +95,7 @@ final class CsiUnmounter {
 
     /** Returns true if another pod on this node also uses the volume. */
     private boolean isElsewhere(VolumeRecord record, InPod volume) throws IOException {
-        for (InPod other : folders.ofAllPods()) {
+        for (InPod other : directories.ofAllPods()) {
             if (!other.equals(volume) && isOf(other, record)) {
                 return true;
             }
@@ -105,7 +105,7 @@ final class CsiUnmounter {
 
     private boolean isOf(InPod other, VolumeRecord record) {
         try {
-            return VolumeRecord.in(folders.of(other))
+            return VolumeRecord.in(directories.of(other))
                     .filter(each -> each.uniqueName().equals(record.uniqueName()))
                     .isPresent();
         } catch (
@@ -116,13 +116,13 @@ final class CsiUnmounter {
     }
 
     private void unstage(CsiNodeClient driver, VolumeRecord record, InPod volume) throws IOException {
-        Path staging = folders.staging(volume, record.driver(), record.handle());
+        Path staging = directories.staging(volume, record.driver(), record.handle());
         if (driver.abilities().contains(Ability.STAGE)) {
             driver.unstage(record.handle(), staging);
         }
-        Path folder = folders.ofNode(volume, record.driver(), record.handle());
+        Path directory = directories.ofNode(volume, record.driver(), record.handle());
         Files.deleteIfExists(staging);
-        VolumeRecord.delete(folder);
-        Files.deleteIfExists(folder);
+        VolumeRecord.delete(directory);
+        Files.deleteIfExists(directory);
     }
 }

@@ -18,17 +18,18 @@ import org.slf4j.LoggerFactory;
 public final class CsiVolumeStatistics {
     private static final Logger LOG = LoggerFactory.getLogger(CsiVolumeStatistics.class);
 
-    private final CsiPaths folders;
+    private final CsiPaths directories;
     private final CsiDrivers drivers;
 
     public CsiVolumeStatistics(NodePaths paths, CsiDrivers drivers) {
-        this.folders = new CsiPaths(paths);
+        this.directories = new CsiPaths(paths);
         this.drivers = drivers;
     }
 
     /** The usage of the volume in this directory; empty if it is not a CSI volume or the driver does not report it. */
-    public Optional<VolumeStatistics> of(Path folder) {
-        return folders.at(folder)
+    public Optional<VolumeStatistics> of(Path directory) {
+        return directories
+                .at(directory)
                 .flatMap(volume -> ask(volume, Ability.TELL_STATISTICS))
                 .map(Report::statistics)
                 .filter(statistics -> statistics.bytes().isPresent());
@@ -38,7 +39,7 @@ public final class CsiVolumeStatistics {
     public SortedMap<String, String> troubles(String podUid) {
         SortedMap<String, String> troubles = new TreeMap<>();
         try {
-            for (InPod volume : folders.ofPod(podUid)) {
+            for (InPod volume : directories.ofPod(podUid)) {
                 ask(volume, Ability.TELL_CONDITION)
                         .flatMap(Report::trouble)
                         .ifPresent(trouble -> troubles.put(volume.volume(), trouble));
@@ -51,14 +52,14 @@ public final class CsiVolumeStatistics {
 
     private Optional<Report> ask(InPod volume, Ability needed) {
         try {
-            Optional<VolumeRecord> record = VolumeRecord.in(folders.of(volume));
+            Optional<VolumeRecord> record = VolumeRecord.in(directories.of(volume));
             Optional<CsiNodeClient> driver = record.flatMap(each -> drivers.find(each.driver()));
             return driver.isEmpty()
                     ? Optional.empty()
                     : driver.get()
                             .report(
                                     record.get().handle(),
-                                    folders.target(volume),
+                                    directories.target(volume),
                                     staging(volume, record.get()),
                                     needed);
         } catch (IOException | UncheckedIOException | PluginFailed failure) {
@@ -70,7 +71,7 @@ public final class CsiVolumeStatistics {
     private Optional<Path> staging(InPod volume, VolumeRecord record) {
         return record.isInline()
                 ? Optional.empty()
-                : Optional.of(folders.staging(volume, record.driver(), record.handle()));
+                : Optional.of(directories.staging(volume, record.driver(), record.handle()));
     }
 
     private static void silent(String volume, Exception failure) {

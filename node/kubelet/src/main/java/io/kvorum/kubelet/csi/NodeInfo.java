@@ -10,10 +10,10 @@ import java.util.TreeMap;
  * The result of a driver's NodeGetInfo call.
  *
  * @param id the driver's ID for the node
- * @param mostVolumes the maximum number of its volumes on the node, if there is a limit
+ * @param maxVolumes the maximum number of its volumes on the node, if there is a limit
  * @param topology the labels that determine which volumes the node can access
  */
-public record NodeInfo(String id, Optional<Integer> mostVolumes, SortedMap<String, String> topology) {
+public record NodeInfo(String id, Optional<Integer> maxVolumes, SortedMap<String, String> topology) {
     public NodeInfo {
         topology = Collections.unmodifiableSortedMap(new TreeMap<>(topology));
     }

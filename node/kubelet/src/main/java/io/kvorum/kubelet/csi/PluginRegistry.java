@@ -61,7 +61,7 @@ public final class PluginRegistry implements AutoCloseable {
         }
     }
 
-    private final Path folder;
+    private final Path directory;
     private final List<PluginHandler> handlers;
     private final Supplier<String> nodeUid;
     private final InstantSource clock;
@@ -70,8 +70,8 @@ public final class PluginRegistry implements AutoCloseable {
     private String toldNode = "";
 
     /** @param nodeUid the UID of the most recently registered Node; empty before registration */
-    public PluginRegistry(Path folder, List<PluginHandler> handlers, Supplier<String> nodeUid, InstantSource clock) {
-        this.folder = folder;
+    public PluginRegistry(Path directory, List<PluginHandler> handlers, Supplier<String> nodeUid, InstantSource clock) {
+        this.directory = directory;
         this.nodeUid = nodeUid;
         this.handlers = List.copyOf(handlers);
         this.clock = clock;
@@ -115,7 +115,7 @@ public final class PluginRegistry implements AutoCloseable {
 
     private SortedMap<Path, String> sockets() {
         SortedMap<Path, String> sockets = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder, DEEPEST)) {
+        try (Stream<Path> files = Files.walk(directory, DEEPEST)) {
             files.filter(file -> !file.getFileName().toString().startsWith("."))
                     .forEach(file -> fileOf(file).ifPresent(id -> sockets.put(file, id)));
         } catch (IOException | UncheckedIOException unreadable) {
@@ -150,12 +150,12 @@ public final class PluginRegistry implements AutoCloseable {
                     .addKeyValue("type", offer.driver().handler().type())
                     .log("driver registered");
             return new Plugin(plugin.file(), driver, true, 0, Instant.EPOCH);
-        } catch (PluginRejected refused) {
+        } catch (PluginRejected rejected) {
             LOG.atError()
                     .addKeyValue("plugin", path)
-                    .addKeyValue("why", refused.getMessage())
+                    .addKeyValue("why", rejected.getMessage())
                     .log("rejected a plugin");
-            tell(socket, Optional.of(String.valueOf(refused.getMessage())));
+            tell(socket, Optional.of(String.valueOf(rejected.getMessage())));
             return new Plugin(plugin.file(), driver, true, 0, Instant.EPOCH);
         } catch (RuntimeException notYet) { // One plugin's failure must not affect the others.
             LOG.atWarn()

@@ -24,12 +24,12 @@ record VolumeRecord(String driver, String handle, String volume, String node, St
     private static final String FILE = "vol_data.json";
 
     /** @throws CorruptVolumeRecord if the record is corrupt */
-    static Optional<VolumeRecord> in(Path folder) throws IOException {
+    static Optional<VolumeRecord> in(Path directory) throws IOException {
         try {
-            JsonNode data = JSON.readTree(Files.readString(folder.resolve(FILE)));
+            JsonNode data = JSON.readTree(Files.readString(directory.resolve(FILE)));
             String driver = data.path("driverName").asString("");
             if (driver.isEmpty()) {
-                throw new CorruptVolumeRecord(folder.resolve(FILE));
+                throw new CorruptVolumeRecord(directory.resolve(FILE));
             }
             return Optional.of(new VolumeRecord(
                     driver,
@@ -41,13 +41,13 @@ record VolumeRecord(String driver, String handle, String volume, String node, St
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (JacksonException | CharacterCodingException malformed) {
-            throw new CorruptVolumeRecord(folder.resolve(FILE));
+            throw new CorruptVolumeRecord(directory.resolve(FILE));
         }
     }
 
-    void write(Path folder) {
+    void write(Path directory) {
         AtomicFile.write(
-                folder.resolve(FILE),
+                directory.resolve(FILE),
                 JSON.createObjectNode()
                         .put("attachmentID", attachment)
                         .put("driverName", driver)
@@ -59,8 +59,8 @@ record VolumeRecord(String driver, String handle, String volume, String node, St
                 "rw-------");
     }
 
-    static void delete(Path folder) throws IOException {
-        Files.deleteIfExists(folder.resolve(FILE));
+    static void delete(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(FILE));
     }
 
     /** The volume's unique name, as in a Node's status. */

@@ -11,17 +11,17 @@ import java.util.TreeSet;
 
 /** The attached volumes that this node's pods use or are about to use, and which must not be detached. Thread-safe. */
 public final class VolumesInUse {
-    private final CsiPaths folders;
+    private final CsiPaths directories;
 
     public VolumesInUse(NodePaths paths) {
-        this.folders = new CsiPaths(paths);
+        this.directories = new CsiPaths(paths);
     }
 
     /** The volume names as in a Node's status. */
     public List<String> names() {
         SortedSet<String> names = new TreeSet<>();
         try {
-            for (InPod volume : folders.ofAllPods()) {
+            for (InPod volume : directories.ofAllPods()) {
                 record(volume)
                         .filter(record -> !record.attachment().isEmpty())
                         .ifPresent(record -> names.add(record.uniqueName()));
@@ -35,7 +35,7 @@ public final class VolumesInUse {
     /** Skips a corrupt record, which would block the whole node status. Releasing the volume reports the error. */
     private Optional<VolumeRecord> record(InPod volume) {
         try {
-            return VolumeRecord.in(folders.of(volume));
+            return VolumeRecord.in(directories.of(volume));
         } catch (IOException damaged) {
             return Optional.empty();
         }

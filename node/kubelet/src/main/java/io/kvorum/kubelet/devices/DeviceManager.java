@@ -70,7 +70,7 @@ public final class DeviceManager implements AutoCloseable {
         }
     }
 
-    private final Path folder;
+    private final Path directory;
     private final Supplier<List<io.kvorum.cri.runtime.Container>> containers;
     private final Map<String, Offer> offers = new ConcurrentHashMap<>();
     /** Includes those from before a restart, so that their pods wait for the plugin instead of running without devices. */
@@ -82,31 +82,31 @@ public final class DeviceManager implements AutoCloseable {
     private @Nullable PluginServer registration;
 
     /** @param containers all containers in the runtime */
-    public DeviceManager(Path folder, Supplier<List<io.kvorum.cri.runtime.Container>> containers) {
-        this.folder = folder;
+    public DeviceManager(Path directory, Supplier<List<io.kvorum.cri.runtime.Container>> containers) {
+        this.directory = directory;
         this.containers = containers;
     }
 
     /** Listens for plugins. Running plugins register again when they see that the socket was recreated. */
     public synchronized void start() {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             if (Files.exists(resourcesFile())) {
                 resources.addAll(Files.readAllLines(resourcesFile()));
             }
             removeSockets();
-            door = new OnDemandSocket(folder.resolve("kubelet.sock"), this::registration);
+            door = new OnDemandSocket(directory.resolve("kubelet.sock"), this::registration);
         } catch (IOException | UncheckedIOException failure) {
             LOG.atError().setCause(failure).log("device plugins cannot register until the kubelet restarts");
         }
     }
 
     private Path resourcesFile() {
-        return folder.resolve("resources");
+        return directory.resolve("resources");
     }
 
     private void removeSockets() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 if (Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                         .isOther()) {
@@ -117,7 +117,7 @@ public final class DeviceManager implements AutoCloseable {
     }
 
     private synchronized Path registration() {
-        Path socket = folder.resolve(".registration.sock");
+        Path socket = directory.resolve(".registration.sock");
         if (registration == null) {
             registration = new PluginServer(socket, VERSION + ".Registration", Map.of("Register", this::register));
         }
@@ -127,14 +127,14 @@ public final class DeviceManager implements AutoCloseable {
     private WireMessage register(WireMessage request) {
         String resource = request.text(3);
         if (!request.text(1).equals(VERSION)) {
-            throw refused(
+            throw rejected(
                     "version %s of the device plugin API is not supported; use %s".formatted(request.text(1), VERSION));
         }
         if (!resource.matches("[^/]+/[^/]+") || resource.contains("kubernetes.io/")) {
-            throw refused("the resource name \"%s\" must have the form vendor.example/device".formatted(resource));
+            throw rejected("the resource name \"%s\" must have the form vendor.example/device".formatted(resource));
         }
         remember(resource);
-        Path socket = folder.resolve(request.text(2));
+        Path socket = directory.resolve(request.text(2));
         listenTo(resource, DevicePlugin.of(resource, socket, request.message(4).orElse(WireMessage.EMPTY)));
         return WireMessage.EMPTY;
     }
@@ -152,7 +152,7 @@ public final class DeviceManager implements AutoCloseable {
         follower.start();
     }
 
-    private static RuntimeException refused(String why) {
+    private static RuntimeException rejected(String why) {
         LOG.atWarn().addKeyValue("why", why).log("rejected a device plugin");
         return Status.INVALID_ARGUMENT.withDescription(why).asRuntimeException();
     }

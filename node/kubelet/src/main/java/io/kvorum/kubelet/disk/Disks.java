@@ -186,8 +186,8 @@ public class Disks {
      *
      * @return false if a process still has files open on them after that time
      */
-    public boolean awaitWritten(List<String> devices, Duration patience) throws IOException, InterruptedException {
-        long until = System.nanoTime() + patience.toNanos();
+    public boolean awaitWritten(List<String> devices, Duration timeout) throws IOException, InterruptedException {
+        long until = System.nanoTime() + timeout.toNanos();
         while (isAnyHeld(devices)) {
             if (System.nanoTime() > until) {
                 return false;

@@ -89,11 +89,11 @@ public final class EphemeralStorageEviction implements AutoCloseable {
     }
 
     /** Uses du, which counts allocated blocks and follows no symbolic links. */
-    private static long usedBytes(Path folder) {
-        if (!Files.exists(folder)) {
+    private static long usedBytes(Path directory) {
+        if (!Files.exists(directory)) {
             return 0;
         }
-        Command du = Command.of(LONGEST_MEASUREMENT, "nice", "-n", "19", "du", "-skx", folder.toString());
+        Command du = Command.of(LONGEST_MEASUREMENT, "nice", "-n", "19", "du", "-skx", directory.toString());
         // A non-zero status means that files were deleted meanwhile; the total is still printed.
         String sum = du.run().output().strip().replaceFirst("(?s)\\s.*", "");
         return sum.isEmpty() ? 0 : Long.parseLong(sum) * 1024;

@@ -17,13 +17,13 @@ final class Inodes {
     private Inodes() {}
 
     /** In the order of the directories. The level is unknown for file systems without a fixed number of inodes. */
-    static List<Level> of(List<Path> folders) {
+    static List<Level> of(List<Path> directories) {
         List<String> words = new ArrayList<>(List.of("stat", "-f", "-c", "%d %c"));
-        folders.forEach(folder -> words.add(folder.toString()));
+        directories.forEach(directory -> words.add(directory.toString()));
         try {
-            return parse(new Command(words, "", DEADLINE).runOrThrow(), folders.size());
+            return parse(new Command(words, "", DEADLINE).runOrThrow(), directories.size());
         } catch (CommandFailed unknown) {
-            return Collections.nCopies(folders.size(), UNKNOWN);
+            return Collections.nCopies(directories.size(), UNKNOWN);
         }
     }
 

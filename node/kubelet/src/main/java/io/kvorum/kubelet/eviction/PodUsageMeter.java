@@ -69,14 +69,14 @@ public final class PodUsageMeter implements NodePressureEviction.Usage {
     }
 
     /** Stays on the directory's file system, so that tmpfs is not counted. Files deleted meanwhile are skipped. */
-    private static long sum(Path folder, ToLongFunction<BasicFileAttributes> count) {
-        if (!Files.isDirectory(folder)) {
+    private static long sum(Path directory, ToLongFunction<BasicFileAttributes> count) {
+        if (!Files.isDirectory(directory)) {
             return 0;
         }
         long[] sum = {0};
         try {
-            Object device = Files.getAttribute(folder, "unix:dev");
-            Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            Object device = Files.getAttribute(directory, "unix:dev");
+            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult preVisitDirectory(Path each, BasicFileAttributes attributes) throws IOException {
                     return Files.getAttribute(each, "unix:dev").equals(device)

@@ -50,7 +50,7 @@ public final class PressureGauge {
         return history.judge(levels, now);
     }
 
-    private Level disk(Path folder) {
-        return new Level(machine.diskAvailableBytes(folder), machine.diskBytes(folder));
+    private Level disk(Path directory) {
+        return new Level(machine.diskAvailableBytes(directory), machine.diskBytes(directory));
     }
 }

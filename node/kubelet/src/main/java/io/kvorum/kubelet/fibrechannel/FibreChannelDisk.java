@@ -20,14 +20,14 @@ public record FibreChannelDisk(List<String> names, FileSystem fileSystem) {
     public FibreChannelDisk {
         names = List.copyOf(names);
         if (names.isEmpty()) {
-            throw refused("specifies no disk");
+            throw rejected("specifies no disk");
         }
         names.stream().filter(name -> !NAME.matcher(name).matches()).findFirst().ifPresent(name -> {
-            throw refused("specifies the invalid disk \"%s\"".formatted(name));
+            throw rejected("specifies the invalid disk \"%s\"".formatted(name));
         });
     }
 
-    private static SetupFailed refused(String what) {
+    private static SetupFailed rejected(String what) {
         return new SetupFailed(
                 "FailedMount",
                 "fc %s; set wwids, or targetWWNs of 16 hexadecimal digits each and a lun from 0 to 255"

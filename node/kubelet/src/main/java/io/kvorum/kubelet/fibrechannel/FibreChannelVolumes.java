@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe, with one thread per pod at a time.
  */
 public final class FibreChannelVolumes {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int LOOK_MILLIS = 100;
 
     private final NodePaths paths;
@@ -28,21 +28,21 @@ public final class FibreChannelVolumes {
     private final DiskLinks links;
     private final Disks disks;
     /** The time allowed for a disk to appear after a scan, and to be flushed after an unmount. */
-    private final Duration patience;
+    private final Duration timeout;
 
     private final FibreChannelDisksInUse inUse;
     private final DiskLock turns = new DiskLock();
 
     public FibreChannelVolumes(NodePaths paths, Mounts mounts) {
-        this(paths, mounts, new DiskLinks(Path.of("/dev/disk"), Path.of("/sys/class")), new Disks(), PATIENCE);
+        this(paths, mounts, new DiskLinks(Path.of("/dev/disk"), Path.of("/sys/class")), new Disks(), TIMEOUT);
     }
 
-    FibreChannelVolumes(NodePaths paths, Mounts mounts, DiskLinks links, Disks disks, Duration patience) {
+    FibreChannelVolumes(NodePaths paths, Mounts mounts, DiskLinks links, Disks disks, Duration timeout) {
         this.paths = paths;
         this.mounts = mounts;
         this.links = links;
         this.disks = disks;
-        this.patience = patience;
+        this.timeout = timeout;
         this.inUse = new FibreChannelDisksInUse(paths);
     }
 
@@ -86,7 +86,7 @@ public final class FibreChannelVolumes {
     private void scanFor(FibreChannelDisk disk) throws IOException, InterruptedException {
         if (present(disk).isEmpty()) { // another pod's search may have found it
             links.scan();
-            long until = System.nanoTime() + patience.toNanos();
+            long until = System.nanoTime() + timeout.toNanos();
             while (present(disk).isEmpty() && System.nanoTime() < until) {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
@@ -116,7 +116,7 @@ public final class FibreChannelVolumes {
     private void letGo(String podUid, String name) throws IOException, InterruptedException {
         if (!inUse.hasOther(podUid, name)) {
             List<String> devices = links.devices(name);
-            if (!disks.isAnyMounted(devices) && !disks.awaitWritten(devices, patience)) {
+            if (!disks.isAnyMounted(devices) && !disks.awaitWritten(devices, timeout)) {
                 throw new DiskFailed(
                         "disk %s is unmounted, but a process on this node still has files open on it".formatted(name));
             }

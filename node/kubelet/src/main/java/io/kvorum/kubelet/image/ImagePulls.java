@@ -29,7 +29,7 @@ public final class ImagePulls {
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(10);
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
     /** The registry timeout if the image is already on the node. */
-    private static final Duration PATIENCE_WITH_SPARE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT_WITH_SPARE = Duration.ofSeconds(10);
 
     private record Request(String podUid, String container, String image) {}
 
@@ -177,7 +177,7 @@ public final class ImagePulls {
             if (spare.bring(image)) {
                 return new Pull.Done("Image \"%s\" was imported from the images bundled with Kvorum".formatted(image));
             }
-            pullAndRecord(pod, image, present, imported ? PATIENCE_WITH_SPARE : deadline);
+            pullAndRecord(pod, image, present, imported ? TIMEOUT_WITH_SPARE : deadline);
             Instant end = clock.instant();
             return new Pull.Done("Successfully pulled image \"%s\" in %s (%s including waiting). Image size: %d bytes."
                     .formatted(
@@ -257,9 +257,9 @@ public final class ImagePulls {
             try {
                 cri.pullImage(image, attempt, time);
                 return attempt;
-            } catch (CriException refused) {
-                if (refused.kind() != CriException.Kind.FAILED && refused.kind() != CriException.Kind.NOT_FOUND) {
-                    throw refused;
+            } catch (CriException rejected) {
+                if (rejected.kind() != CriException.Kind.FAILED && rejected.kind() != CriException.Kind.NOT_FOUND) {
+                    throw rejected;
                 }
             }
         }

@@ -31,14 +31,14 @@ public final class RuntimeImageVolumes implements ImageVolumes {
     private final CriClient cri;
     private final ImagePulls pulls;
     private final Mounts mounts;
-    private final Duration patience;
+    private final Duration timeout;
 
-    /** @param patience the time that a pod waits for a pull before it reports an error; the pull continues */
-    public RuntimeImageVolumes(CriClient cri, ImagePulls pulls, Mounts mounts, Duration patience) {
+    /** @param timeout the time that a pod waits for a pull before it reports an error; the pull continues */
+    public RuntimeImageVolumes(CriClient cri, ImagePulls pulls, Mounts mounts, Duration timeout) {
         this.cri = cri;
         this.pulls = pulls;
         this.mounts = mounts;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -66,7 +66,7 @@ public final class RuntimeImageVolumes implements ImageVolumes {
     }
 
     private void bring(Pod pod, Container asked) {
-        long until = System.nanoTime() + patience.toNanos();
+        long until = System.nanoTime() + timeout.toNanos();
         var ended = new PullEnd();
         ImagePullResult answer = pulls.require(pod, asked, ended);
         while (answer instanceof ImagePullResult.Underway && System.nanoTime() < until) {

@@ -18,19 +18,19 @@ import java.util.stream.Stream;
 /** {@link StoredImages} backed by the container runtime. Thread-safe. */
 public final class RuntimeImages implements StoredImages {
     private final CriClient cri;
-    private final Path folder;
+    private final Path directory;
     private final Supplier<Set<String>> kept;
     private final Supplier<List<Pod>> pods;
     private final HostInfo machine = new HostInfo();
 
     /**
-     * @param folder the runtime's image directory
+     * @param directory the runtime's image directory
      * @param kept the names of images that are never removed
      * @param pods this node's pods
      */
-    public RuntimeImages(CriClient cri, Path folder, Supplier<Set<String>> kept, Supplier<List<Pod>> pods) {
+    public RuntimeImages(CriClient cri, Path directory, Supplier<Set<String>> kept, Supplier<List<Pod>> pods) {
         this.cri = cri;
-        this.folder = folder;
+        this.directory = directory;
         this.kept = kept;
         this.pods = pods;
     }
@@ -85,7 +85,7 @@ public final class RuntimeImages implements StoredImages {
 
     @Override
     public double usedPercent() {
-        long capacity = machine.diskBytes(folder);
-        return capacity == 0 ? 0 : 100.0 - 100.0 * machine.diskAvailableBytes(folder) / capacity;
+        long capacity = machine.diskBytes(directory);
+        return capacity == 0 ? 0 : 100.0 - 100.0 * machine.diskAvailableBytes(directory) / capacity;
     }
 }

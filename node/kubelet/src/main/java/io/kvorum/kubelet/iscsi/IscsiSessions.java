@@ -127,11 +127,11 @@ final class IscsiSessions {
         return found.stream().sorted().toList();
     }
 
-    private static List<Path> children(Path folder, String names) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    private static List<Path> children(Path directory, String names) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, names)) {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, names)) {
             List<Path> all = new ArrayList<>();
             found.forEach(all::add);
             return all;

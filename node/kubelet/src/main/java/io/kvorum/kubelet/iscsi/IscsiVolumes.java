@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class IscsiVolumes {
     private static final String SESSIONS = "sessions";
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int LOOK_MILLIS = 100;
 
     private final IscsiSessions sessions;
@@ -30,7 +30,7 @@ public final class IscsiVolumes {
     private final Mounts mounts;
     private final Path records;
     /** The time allowed for a disk to appear after a login, and to be flushed after an unmount. */
-    private final Duration patience;
+    private final Duration timeout;
 
     /** Locks logins and logouts, and each disk. */
     private final DiskLock turns = new DiskLock();
@@ -48,15 +48,15 @@ public final class IscsiVolumes {
                 new Disks(),
                 mounts,
                 records,
-                PATIENCE);
+                TIMEOUT);
     }
 
-    IscsiVolumes(IscsiSessions sessions, Disks disks, Mounts mounts, Path records, Duration patience) {
+    IscsiVolumes(IscsiSessions sessions, Disks disks, Mounts mounts, Path records, Duration timeout) {
         this.sessions = sessions;
         this.disks = disks;
         this.mounts = mounts;
         this.records = records;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -95,8 +95,8 @@ public final class IscsiVolumes {
             try {
                 isOurs |= sessions.login(disk, portal, secret);
                 isIn = true;
-            } catch (IscsiFailed refused) {
-                failure = Optional.of(refused);
+            } catch (IscsiFailed rejected) {
+                failure = Optional.of(rejected);
             }
         }
         if (!isIn) { // The record stays, because open-iscsi has stored the target and the secret.
@@ -112,7 +112,7 @@ public final class IscsiVolumes {
     }
 
     private Path await(IscsiDisk disk) throws IOException, InterruptedException {
-        long until = System.nanoTime() + patience.toNanos();
+        long until = System.nanoTime() + timeout.toNanos();
         List<String> found = sessions.devices(disk.iqn(), Optional.of(disk.lun()));
         while (found.isEmpty() && System.nanoTime() < until) {
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -149,7 +149,7 @@ public final class IscsiVolumes {
     }
 
     private void awaitWritten(String iqn, List<String> devices) throws IOException, InterruptedException {
-        if (!disks.awaitWritten(devices, patience)) {
+        if (!disks.awaitWritten(devices, timeout)) {
             throw new IscsiFailed(
                     "a disk of target %s is unmounted, but a process on this node still has files open on it"
                             .formatted(iqn));

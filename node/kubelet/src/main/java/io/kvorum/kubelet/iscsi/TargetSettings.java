@@ -14,11 +14,11 @@ import java.util.stream.Stream;
  * Edits open-iscsi's target records, which only root can read. Passwords are written there directly, because command arguments are
  * visible in the process list. Not thread-safe.
  *
- * @param folders the possible locations, which depend on the Linux distribution
+ * @param directories the possible locations, which depend on the Linux distribution
  */
-record TargetSettings(List<Path> folders) {
+record TargetSettings(List<Path> directories) {
     TargetSettings {
-        folders = List.copyOf(folders);
+        directories = List.copyOf(directories);
     }
 
     /**
@@ -29,7 +29,7 @@ record TargetSettings(List<Path> folders) {
     void change(String iqn, Portal portal, String through, SortedMap<String, String> settings) throws IOException {
         List<Path> files = files(iqn, portal, through);
         if (files.isEmpty()) {
-            throw new IscsiFailed("the open-iscsi record of target %s was not found in %s".formatted(iqn, folders));
+            throw new IscsiFailed("the open-iscsi record of target %s was not found in %s".formatted(iqn, directories));
         }
         for (Path file : files) {
             Stream<String> kept =
@@ -52,9 +52,9 @@ record TargetSettings(List<Path> folders) {
     private List<Path> files(String iqn, Portal portal, String through) throws IOException {
         String name = "%s,%d".formatted(portal.address(), portal.port());
         List<Path> files = new ArrayList<>();
-        for (Path folder : folders) {
-            if (Files.isDirectory(folder.resolve(iqn))) {
-                try (Stream<Path> found = Files.list(folder.resolve(iqn))) {
+        for (Path directory : directories) {
+            if (Files.isDirectory(directory.resolve(iqn))) {
+                try (Stream<Path> found = Files.list(directory.resolve(iqn))) {
                     found.filter(file -> (file.getFileName() + ",").startsWith(name + ","))
                             .map(file -> Files.isDirectory(file) ? file.resolve(through) : file)
                             .filter(Files::isRegularFile)

@@ -18,7 +18,7 @@ public record CgroupValues(
         SortedMap<String, Long> hugePageLimitBytes) {
     public static final long PERIOD_MICROS = 100_000;
     private static final long FEWEST_SHARES = 2;
-    private static final long MOST_SHARES = 262_144;
+    private static final long MAX_SHARES = 262_144;
     private static final long SHORTEST_QUOTA_MICROS = 1_000;
 
     public CgroupValues {
@@ -36,7 +36,7 @@ public record CgroupValues(
     }
 
     public static long shares(long milliCpu) {
-        return Math.clamp(milliCpu * 1024 / 1000, FEWEST_SHARES, MOST_SHARES);
+        return Math.clamp(milliCpu * 1024 / 1000, FEWEST_SHARES, MAX_SHARES);
     }
 
     public static long quota(long milliCpu) {

@@ -191,10 +191,10 @@ public final class Cgroups {
             // A cgroup without children is removed with its files, which saves listing them.
             if (Files.isDirectory(folder) && !folder.toFile().delete()) {
                 try (Stream<Path> below = Files.walk(folder)) {
-                    List<Path> folders = below.filter(Files::isDirectory)
+                    List<Path> directories = below.filter(Files::isDirectory)
                             .sorted(java.util.Comparator.reverseOrder())
                             .toList();
-                    for (Path each : folders) {
+                    for (Path each : directories) {
                         Files.deleteIfExists(each);
                     }
                 } catch (IOException | UncheckedIOException busy) { // Some are removed concurrently.

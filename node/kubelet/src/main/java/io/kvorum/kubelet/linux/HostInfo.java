@@ -135,8 +135,8 @@ public final class HostInfo {
     /**
      * The size of the file system; 0 if the path does not exist. Needs one system call, whereas a FileStore reads the whole mount table.
      */
-    public long diskBytes(Path folder) {
-        return folder.toFile().getTotalSpace();
+    public long diskBytes(Path directory) {
+        return directory.toFile().getTotalSpace();
     }
 
     /** The part of the file system that pods may use: all but the 5% at which eviction starts. */
@@ -146,14 +146,14 @@ public final class HostInfo {
     }
 
     /** Like {@link #diskBytes}, for the space available to unprivileged users. */
-    public long diskAvailableBytes(Path folder) {
-        return folder.toFile().getUsableSpace();
+    public long diskAvailableBytes(Path directory) {
+        return directory.toFile().getUsableSpace();
     }
 
     /** Such as {@code /dev/sda1}. */
-    public String diskDevice(Path folder) {
+    public String diskDevice(Path directory) {
         try {
-            return Files.getFileStore(folder).name();
+            return Files.getFileStore(directory).name();
         } catch (IOException unknown) {
             return "";
         }

@@ -19,7 +19,7 @@ public final class HugePages {
 
     private static final Logger LOG = LoggerFactory.getLogger(HugePages.class);
     private static final Path OF_KERNEL = Path.of("/sys/kernel/mm/hugepages");
-    private static final Pattern FOLDER = Pattern.compile("hugepages-([0-9]+)kB");
+    private static final Pattern DIRECTORY = Pattern.compile("hugepages-([0-9]+)kB");
     private static final List<String> UNITS = List.of("Ki", "Mi", "Gi", "Ti");
 
     private HugePages() {}
@@ -29,14 +29,14 @@ public final class HugePages {
         return kibibytes(OF_KERNEL);
     }
 
-    static SortedMap<String, Long> kibibytes(Path folder) {
+    static SortedMap<String, Long> kibibytes(Path directory) {
         SortedMap<String, Long> all = new TreeMap<>();
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return all;
         }
-        try (Stream<Path> sizes = Files.list(folder)) {
+        try (Stream<Path> sizes = Files.list(directory)) {
             for (Path size : sizes.toList()) {
-                Matcher name = FOLDER.matcher(size.getFileName().toString());
+                Matcher name = DIRECTORY.matcher(size.getFileName().toString());
                 if (name.matches()) {
                     long page = Long.parseLong(name.group(1));
                     String count = Files.readString(size.resolve("nr_hugepages"));

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** {@link Mounts} that uses mount(2) and umount2(2), and mount(8) for network file systems. Thread-safe. */
 public final class LinuxMounts implements Mounts {
-    private static final int MOST_OPTION_BYTES = 4096;
+    private static final int MAX_OPTION_BYTES = 4096;
     private static final long MS_RDONLY = 1L;
     private static final long MS_BIND = 1L << 12;
     private static final long MS_REC = 1L << 14;
@@ -94,7 +94,7 @@ public final class LinuxMounts implements Mounts {
     @Override
     public void mountLayers(Path target, List<String> options) {
         String text = String.join(",", options);
-        if (text.length() >= MOST_OPTION_BYTES) { // The kernel would truncate the options.
+        if (text.length() >= MAX_OPTION_BYTES) { // The kernel would truncate the options.
             throw new MountFailed("the image has too many layers to mount; rebuild it with fewer layers");
         }
         int errno = mount(Optional.of("overlay"), target, Optional.of("overlay"), MS_RDONLY, Optional.of(text));
@@ -133,7 +133,8 @@ public final class LinuxMounts implements Mounts {
     }
 
     private static boolean hasHelper(String kind) {
-        return Stream.of("/sbin", "/usr/sbin").anyMatch(folder -> Files.isExecutable(Path.of(folder, "mount." + kind)));
+        return Stream.of("/sbin", "/usr/sbin")
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "mount." + kind)));
     }
 
     private int spread(Path target, long propagation) {
@@ -161,16 +162,16 @@ public final class LinuxMounts implements Mounts {
     }
 
     @Override
-    public List<Path> below(Path folder) {
-        if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
+    public List<Path> below(Path directory) {
+        if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
             return List.of(); // saves reading a table that grows with the pods
         }
         try {
             // The table may contain names that are not UTF-8, and it lists mount points with symbolic links resolved.
             String table = new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8);
-            Path real = Files.exists(folder) ? folder.toRealPath() : folder;
+            Path real = Files.exists(directory) ? directory.toRealPath() : directory;
             return MountTable.below(table, real).stream()
-                    .map(point -> folder.resolve(real.relativize(point)))
+                    .map(point -> directory.resolve(real.relativize(point)))
                     .toList();
         } catch (IOException failure) {
             throw new UncheckedIOException("failed to read the mount table", failure);

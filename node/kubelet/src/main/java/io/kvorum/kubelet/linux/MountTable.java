@@ -16,16 +16,16 @@ final class MountTable {
     private MountTable() {}
 
     /** The mount points at or under a directory, outer ones first. */
-    static List<Path> below(String table, Path folder) {
+    static List<Path> below(String table, Path directory) {
         return table.lines()
-                .filter(line -> line.contains(folder.toString()) || line.indexOf('\\') >= 0)
+                .filter(line -> line.contains(directory.toString()) || line.indexOf('\\') >= 0)
                 .map(line -> line.split(" ", MOUNT_POINT + 2))
                 .filter(fields -> fields.length > MOUNT_POINT + 1)
                 .map(fields -> plain(fields[MOUNT_POINT]))
                 // Filter first, because other names may not be valid paths.
-                .filter(point -> point.startsWith(folder.toString()))
+                .filter(point -> point.startsWith(directory.toString()))
                 .map(Path::of)
-                .filter(point -> point.startsWith(folder))
+                .filter(point -> point.startsWith(directory))
                 .sorted(Comparator.comparingInt(Path::getNameCount))
                 .toList();
     }

@@ -33,7 +33,7 @@ public interface Mounts {
     void mountShare(String kind, String source, Path target, List<String> options);
 
     /** The mount points at or under a directory, outer ones first. Stacked mounts appear once each. */
-    List<Path> below(Path folder);
+    List<Path> below(Path directory);
 
     /** Detaches the topmost mount and its submounts. Succeeds if nothing is mounted. */
     void unmount(Path target);

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  */
 public final class PinnedFile implements AutoCloseable {
     private static final int TYPE_BITS = 0170000;
-    private static final int FOLDER_BITS = 0040000;
+    private static final int DIRECTORY_BITS = 0040000;
     private static final int REGULAR_BITS = 0100000;
     private static final int LINK_BITS = 0120000;
 
@@ -43,8 +43,8 @@ public final class PinnedFile implements AutoCloseable {
         return mode;
     }
 
-    public boolean isFolder() {
-        return (mode & TYPE_BITS) == FOLDER_BITS;
+    public boolean isDirectory() {
+        return (mode & TYPE_BITS) == DIRECTORY_BITS;
     }
 
     public boolean isRegular() {

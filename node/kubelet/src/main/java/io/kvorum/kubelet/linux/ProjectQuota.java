@@ -24,7 +24,7 @@ public final class ProjectQuota {
     /** Above the project IDs that administrators assign in {@code /etc/projects}. */
     private static final int FIRST = 1 << 24;
 
-    private static final int MOST_TRIES = 10_000;
+    private static final int MAX_TRIES = 10_000;
     private static final long BLOCK_BYTES = 1024;
 
     private static final long FS_IOC_FSGETXATTR = 0x801c581fL;
@@ -103,16 +103,16 @@ public final class ProjectQuota {
      * @return false if the file system has no project quotas, or the directory has unaccounted files or belongs to an administrator's
      *     project
      */
-    public static boolean limit(Path folder, long bytes) throws IOException {
-        try (Opened opened = new Opened(folder)) {
-            return opened.areLimitsKept() && limit(opened, folder, bytes);
+    public static boolean limit(Path directory, long bytes) throws IOException {
+        try (Opened opened = new Opened(directory)) {
+            return opened.areLimitsKept() && limit(opened, directory, bytes);
         }
     }
 
     /** Synchronized so that two directories never get the same project ID. */
-    private static synchronized boolean limit(Opened opened, Path folder, long bytes) throws IOException {
+    private static synchronized boolean limit(Opened opened, Path directory, long bytes) throws IOException {
         Optional<Integer> known = opened.ownProject();
-        if (known.isEmpty() && (opened.project() != 0 || !Directories.isEmpty(folder))) {
+        if (known.isEmpty() && (opened.project() != 0 || !Directories.isEmpty(directory))) {
             return false;
         }
         int project = known.isPresent() ? known.get() : opened.freeProject();
@@ -124,9 +124,9 @@ public final class ProjectQuota {
     }
 
     /** Removes the quota of a directory that is about to be deleted. */
-    public static void release(Path folder) throws IOException {
-        if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-            try (Opened opened = new Opened(folder)) {
+    public static void release(Path directory) throws IOException {
+        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (Opened opened = new Opened(directory)) {
                 if (opened.areLimitsKept()) {
                     Optional<Integer> project = opened.ownProject();
                     if (project.isPresent()) {
@@ -139,15 +139,15 @@ public final class ProjectQuota {
 
     /** An open directory on which quota calls are made. */
     private static final class Opened implements AutoCloseable {
-        private final Path folder;
+        private final Path directory;
         private final int descriptor;
         private final Arena arena = Arena.ofConfined();
         private final MemorySegment callState = arena.allocate(CALL_STATE);
         private final MemorySegment limits = arena.allocate(LIMITS);
 
-        Opened(Path folder) throws IOException {
-            this.folder = folder;
-            this.descriptor = FileDescriptors.open(folder, FileDescriptors.O_NOFOLLOW);
+        Opened(Path directory) throws IOException {
+            this.directory = directory;
+            this.descriptor = FileDescriptors.open(directory, FileDescriptors.O_NOFOLLOW);
         }
 
         boolean areLimitsKept() {
@@ -167,7 +167,7 @@ public final class ProjectQuota {
             if (project < FIRST) {
                 return Optional.empty();
             }
-            try (Opened around = new Opened(folder.resolveSibling("."))) {
+            try (Opened around = new Opened(directory.resolveSibling("."))) {
                 return around.project() == project ? Optional.empty() : Optional.of(project);
             }
         }
@@ -187,20 +187,20 @@ public final class ProjectQuota {
         }
 
         int freeProject() throws IOException {
-            int first = FIRST + Math.floorMod(folder.getFileName().toString().hashCode(), FIRST);
-            for (int project = first; project < first + MOST_TRIES; project++) {
+            int first = FIRST + Math.floorMod(directory.getFileName().toString().hashCode(), FIRST);
+            for (int project = first; project < first + MAX_TRIES; project++) {
                 int errno = quota(Q_GETQUOTA, project, limits);
                 if (errno == ENOENT) {
                     return project;
                 }
                 if (errno != 0) {
-                    throw new IOException("failed to read the quotas of %s: errno %d".formatted(folder, errno));
+                    throw new IOException("failed to read the quotas of %s: errno %d".formatted(directory, errno));
                 }
                 if (isNought("hard") && isNought("soft") && isNought("used")) {
                     return project;
                 }
             }
-            throw new IOException("no project ID is free for the quota of %s".formatted(folder));
+            throw new IOException("no project ID is free for the quota of %s".formatted(directory));
         }
 
         private boolean isNought(String name) {
@@ -215,7 +215,7 @@ public final class ProjectQuota {
             field(LIMITS, "valid").set(limits, 0L, QIF_BLIMITS);
             int errno = quota(Q_SETQUOTA, project, limits);
             if (errno != 0) {
-                throw new IOException("failed to set the quota of %s: errno %d".formatted(folder, errno));
+                throw new IOException("failed to set the quota of %s: errno %d".formatted(directory, errno));
             }
         }
 
@@ -239,7 +239,7 @@ public final class ProjectQuota {
             }
             if (result != 0) {
                 throw new IOException("failed to read or set the project ID of %s: errno %d"
-                        .formatted(folder, (int) ERRNO.get(callState, 0L)));
+                        .formatted(directory, (int) ERRNO.get(callState, 0L)));
             }
         }
 

@@ -31,7 +31,7 @@ public final class StaticPods implements PodStatusSink {
     /** The callbacks for added and removed pods. */
     public record Runner(Consumer<Pod> desire, Consumer<Pod> vanish) {}
 
-    private final Path folder;
+    private final Path directory;
     private final String nodeName;
     private final ObjectApi api;
     private final PodStatusSink sink;
@@ -43,8 +43,8 @@ public final class StaticPods implements PodStatusSink {
     private String complaint = "";
 
     /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
-    public StaticPods(Path folder, String nodeName, ObjectApi api, PodStatusSink sink, InstantSource clock) {
-        this.folder = folder;
+    public StaticPods(Path directory, String nodeName, ObjectApi api, PodStatusSink sink, InstantSource clock) {
+        this.directory = directory;
         this.nodeName = nodeName;
         this.api = api;
         this.sink = sink;
@@ -79,15 +79,15 @@ public final class StaticPods implements PodStatusSink {
 
     private Map<String, Pod> read() {
         Map<String, Pod> found = new TreeMap<>();
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return found;
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.filter(StaticPods::isManifest).sorted().toList()) {
                 read(file).ifPresent(pod -> found.put(pod.getMetadata().getUid(), pod));
             }
         } catch (IOException failure) {
-            complain(folder, failure);
+            complain(directory, failure);
             pods.forEach(found::putIfAbsent); // An unreadable file does not count as removed.
         }
         return found;

@@ -35,7 +35,7 @@ public final class ImageMirror implements AutoCloseable {
     private static final long NO_BODY_BYTES = 0;
     private static final int HEADER_BYTES = 64 << 10;
     private static final Duration IDLE = Duration.ofSeconds(90);
-    private static final int MOST_CONNECTIONS = 200;
+    private static final int MAX_CONNECTIONS = 200;
     /** Layers are compressed already. */
     private static final int NEVER = Integer.MAX_VALUE;
 
@@ -80,7 +80,7 @@ public final class ImageMirror implements AutoCloseable {
                 NO_BODY_BYTES,
                 HEADER_BYTES,
                 IDLE,
-                MOST_CONNECTIONS,
+                MAX_CONNECTIONS,
                 NEVER);
         var endpoint =
                 new MirrorEndpoint(registries::isShared, new ImageContent(paths.containerdRoot(), records), peers);

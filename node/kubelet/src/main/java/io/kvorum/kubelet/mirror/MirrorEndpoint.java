@@ -48,11 +48,11 @@ final class MirrorEndpoint implements Endpoint {
     @Override
     public void handle(Exchange exchange) throws IOException {
         if (!isNode(exchange.peerCertificates())) {
-            refuse(exchange, 403, "DENIED", "only the cluster's nodes may use this registry");
+            reject(exchange, 403, "DENIED", "only the cluster's nodes may use this registry");
             return;
         }
         if (!List.of("GET", "HEAD").contains(exchange.method())) {
-            refuse(exchange, 405, "UNSUPPORTED", "this registry is read-only");
+            reject(exchange, 405, "UNSUPPORTED", "this registry is read-only");
             return;
         }
         if (exchange.path().equals("/v2/") || exchange.path().equals("/v2")) {
@@ -68,7 +68,7 @@ final class MirrorEndpoint implements Endpoint {
                         ? give(exchange, request.get())
                         : passOn(exchange));
         if (!isAnswered) {
-            refuse(exchange, 404, "NOT_FOUND", "not found on any node");
+            reject(exchange, 404, "NOT_FOUND", "not found on any node");
         }
     }
 
@@ -126,11 +126,11 @@ final class MirrorEndpoint implements Endpoint {
         return true;
     }
 
-    private static void send(Exchange exchange, int status, InputStream from, long mostBytes) throws IOException {
+    private static void send(Exchange exchange, int status, InputStream from, long maxBytes) throws IOException {
         try (OutputStream out = exchange.respond(status)) {
             if (!exchange.method().equals("HEAD")) {
                 byte[] buffer = new byte[64 << 10];
-                long left = mostBytes;
+                long left = maxBytes;
                 int length = from.read(buffer, 0, (int) Math.min(buffer.length, left));
                 while (length > 0) {
                     out.write(buffer, 0, length);
@@ -141,7 +141,7 @@ final class MirrorEndpoint implements Endpoint {
         }
     }
 
-    private static void refuse(Exchange exchange, int status, String code, String why) throws IOException {
+    private static void reject(Exchange exchange, int status, String code, String why) throws IOException {
         String body = "{\"errors\":[{\"code\":\"%s\",\"message\":\"%s\"}]}".formatted(code, why);
         exchange.respond(status, "application/json", body.getBytes(StandardCharsets.UTF_8));
     }

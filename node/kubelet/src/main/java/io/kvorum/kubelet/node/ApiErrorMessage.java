@@ -8,10 +8,10 @@ final class ApiErrorMessage {
 
     /** Uses only the server's message if there is one, because the client's exception repeats it with the request and the object. */
     static String of(Throwable failure) {
-        if (failure instanceof KubernetesClientException refused
-                && refused.getStatus() != null
-                && refused.getStatus().getMessage() != null) {
-            return refused.getStatus().getMessage();
+        if (failure instanceof KubernetesClientException rejected
+                && rejected.getStatus() != null
+                && rejected.getStatus().getMessage() != null) {
+            return rejected.getStatus().getMessage();
         }
         // For a lost connection, only the cause has the details.
         Throwable root = failure;

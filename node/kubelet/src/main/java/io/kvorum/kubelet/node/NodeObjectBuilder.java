@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /** Builds the Node object of this host. Reads host information; otherwise pure. */
 final class NodeObjectBuilder {
-    private static final int MOST_IMAGES = 50;
+    private static final int MAX_IMAGES = 50;
 
     private final KubeletConfig config;
     private final HostInfo machine;
@@ -181,7 +181,7 @@ final class NodeObjectBuilder {
         return health.images().stream()
                 .sorted(Comparator.comparingLong(NodeHealth.NodeImage::sizeBytes)
                         .reversed())
-                .limit(MOST_IMAGES)
+                .limit(MAX_IMAGES)
                 .map(image -> new ContainerImage(image.names(), image.sizeBytes()))
                 .toList();
     }

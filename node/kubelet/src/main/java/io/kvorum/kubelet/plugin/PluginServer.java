@@ -29,8 +29,8 @@ public final class PluginServer implements AutoCloseable {
                     try {
                         answer.onNext(call.apply(request));
                         answer.onCompleted();
-                    } catch (StatusRuntimeException refused) {
-                        answer.onError(refused);
+                    } catch (StatusRuntimeException rejected) {
+                        answer.onError(rejected);
                     } catch (RuntimeException failure) {
                         answer.onError(Status.INTERNAL
                                 .withDescription(failure.toString())

@@ -75,7 +75,7 @@ final class PodActions {
         environment.cgroups().apply(pod, new PodResources(pod).total());
         environment.claimedDevices().prepare(pod);
         environment.volumes().setUp(fields(pod, List.of()));
-        makeFolder(new SandboxSpec(pod).logFolder(environment.paths()));
+        makeDirectory(new SandboxSpec(pod).logDirectory(environment.paths()));
         reportMissingPullSecrets(pod);
         dns(pod).omission()
                 .ifPresent(text -> environment.events().warning(pod, Optional.empty(), "DNSConfigForming", text));
@@ -160,11 +160,11 @@ final class PodActions {
         var places = environment.volumes().refresh(fields(pod, addresses), failure -> warn(pod, failure));
         Map<String, String> values =
                 variables.of(container, fields(pod, addresses), new FileVariables(pod, places)::of);
-        Path podFolder = environment.paths().pod(ref.uid());
-        var mounts = new ContainerMounts(environment.volumes(), podFolder, () -> canMountReadOnlyBelow(pod))
+        Path podDirectory = environment.paths().pod(ref.uid());
+        var mounts = new ContainerMounts(environment.volumes(), podDirectory, () -> canMountReadOnlyBelow(pod))
                 .of(pod, container, attempt, places, values);
-        Path logs = new SandboxSpec(pod).logFolder(environment.paths());
-        makeFolder(logs.resolve(container.getName()));
+        Path logs = new SandboxSpec(pod).logDirectory(environment.paths());
+        makeDirectory(logs.resolve(container.getName()));
         ContainerConfig config = spec.config(new ContainerSpec.Given(
                 attempt,
                 image,
@@ -250,9 +250,9 @@ final class PodActions {
         }
     }
 
-    private static void makeFolder(Path folder) {
+    private static void makeDirectory(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException failure) {
             throw new SetupFailed("CreateContainerConfigError", "log directory: " + failure);
         }
@@ -343,9 +343,9 @@ final class PodActions {
     }
 
     private void deleteLogs() throws IOException {
-        Path folder = environment.paths().podLogs().resolve(ref.fullName());
-        if (Files.isDirectory(folder)) {
-            try (var files = Files.walk(folder)) {
+        Path directory = environment.paths().podLogs().resolve(ref.fullName());
+        if (Files.isDirectory(directory)) {
+            try (var files = Files.walk(directory)) {
                 for (Path each :
                         files.sorted(java.util.Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(each);

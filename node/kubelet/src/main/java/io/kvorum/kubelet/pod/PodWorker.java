@@ -48,7 +48,7 @@ final class PodWorker {
     private static final Duration REFRESH = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LONGEST_SETUP_RETRY = Duration.ofMinutes(2);
-    private static final int MOST_ROUNDS = 20;
+    private static final int MAX_ROUNDS = 20;
 
     /** A queued update of one container's {@link ContainerRecord}. */
     private record News(String container, UnaryOperator<ContainerRecord> change) {}
@@ -228,7 +228,7 @@ final class PodWorker {
 
     /** Observes, reports, plans and acts until nothing is left to do. Returns the time of the next sync. */
     private Optional<Instant> step() {
-        for (int round = 0; round < MOST_ROUNDS && !stopped; round++) {
+        for (int round = 0; round < MAX_ROUNDS && !stopped; round++) {
             applyNews(inbox.poll());
             boolean isShuttingDown = intent.isShuttingDown();
             Pod pod = resize.allocate(desired);

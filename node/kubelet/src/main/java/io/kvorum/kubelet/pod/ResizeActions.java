@@ -49,8 +49,8 @@ final class ResizeActions {
             }
             environment.cri().updateContainerResources(running.id(), explicit(pod, container));
             return Optional.empty();
-        } catch (CriException refused) {
-            return Optional.of("container %s: %s".formatted(container.getName(), refused.reason()));
+        } catch (CriException rejected) {
+            return Optional.of("container %s: %s".formatted(container.getName(), rejected.reason()));
         }
     }
 

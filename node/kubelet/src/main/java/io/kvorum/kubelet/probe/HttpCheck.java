@@ -29,7 +29,7 @@ import javax.net.ssl.SSLException;
 
 /** One HTTP probe or hook. Redirects are followed while they stay on the same host. Used once, by one thread. */
 final class HttpCheck {
-    private static final int MOST_REDIRECTS = 10;
+    private static final int MAX_REDIRECTS = 10;
     private static final int LONGEST_HEAD_BYTES = 64 << 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
@@ -109,8 +109,8 @@ final class HttpCheck {
                 if (!target.host().equalsIgnoreCase(first.host())) {
                     return judge(answer);
                 }
-                if (requests == MOST_REDIRECTS) {
-                    return failed(answer.location().get(), "stopped after %d redirects".formatted(MOST_REDIRECTS));
+                if (requests == MAX_REDIRECTS) {
+                    return failed(answer.location().get(), "stopped after %d redirects".formatted(MAX_REDIRECTS));
                 }
             }
         } catch (SocketTimeoutException late) {

@@ -81,10 +81,10 @@ public final class RegistryHosts {
     }
 
     /** Updates the generated files in the directory and keeps all other files. */
-    public void writeInto(Path folder) throws IOException {
+    public void writeInto(Path directory) throws IOException {
         SortedMap<String, String> wanted = files();
-        Files.createDirectories(folder);
-        try (Stream<Path> present = Files.list(folder)) {
+        Files.createDirectories(directory);
+        try (Stream<Path> present = Files.list(directory)) {
             for (Path each : present.toList()) {
                 Path file = each.resolve(FILE);
                 boolean isOurs =
@@ -96,19 +96,20 @@ public final class RegistryHosts {
             }
         }
         for (Map.Entry<String, String> each : wanted.entrySet()) {
-            Path file = Files.createDirectories(folder.resolve(each.getKey())).resolve(FILE);
+            Path file =
+                    Files.createDirectories(directory.resolve(each.getKey())).resolve(FILE);
             Files.writeString(file, each.getValue());
         }
     }
 
     /** containerd would treat an empty directory as the registry's configuration and ignore the defaults. */
-    private static void dropIfEmpty(Path folder) throws IOException {
-        try (Stream<Path> left = Files.list(folder)) {
+    private static void dropIfEmpty(Path directory) throws IOException {
+        try (Stream<Path> left = Files.list(directory)) {
             if (left.findAny().isPresent()) {
                 return;
             }
         }
-        Files.delete(folder);
+        Files.delete(directory);
     }
 
     /** The content of each hosts.toml, by directory. */

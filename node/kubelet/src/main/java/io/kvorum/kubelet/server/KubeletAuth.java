@@ -26,7 +26,7 @@ final class KubeletAuth {
     private static final Duration ALLOWED = Duration.ofMinutes(5);
     private static final Duration REFUSED = Duration.ofSeconds(30);
     /** Keeps clients with invalid tokens from overloading the API server. */
-    private static final int MOST_AT_ONCE = 8;
+    private static final int MAX_AT_ONCE = 8;
 
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
     private static final String BEARER = "bearer ";
@@ -41,7 +41,7 @@ final class KubeletAuth {
     private record Right(Caller caller, String verb, String subresource) {}
 
     private final AccessReviews reviews;
-    private final Semaphore turns = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore turns = new Semaphore(MAX_AT_ONCE);
     /** By the token's hash, so that no token stays in memory. */
     private final ExpiringCache<String, Optional<Caller>> callers;
 

@@ -65,14 +65,14 @@ public final class KubeletEndpoint implements Endpoint {
      *
      * @param pods the pods from the API server
      * @param probes their probe results
-     * @param claimFolders the directories of their claims' volumes
+     * @param claimDirectories the directories of their claims' volumes
      * @param drivers the volume statistics from CSI drivers
      * @param answeringNodes the reachability of other nodes, by name
      */
     public record NodeFacts(
             Supplier<List<Pod>> pods,
             ProbeResults probes,
-            Supplier<SortedMap<ObjectKey, Path>> claimFolders,
+            Supplier<SortedMap<ObjectKey, Path>> claimDirectories,
             CsiVolumeStatistics drivers,
             Supplier<SortedMap<String, Boolean>> answeringNodes,
             CgroupDriver cgroupDriver) {}
@@ -84,7 +84,7 @@ public final class KubeletEndpoint implements Endpoint {
         this.directory = new ContainerLookup(cri, facts.pods());
         this.config = config;
         this.metrics = new ResourceMetrics(cri, new HostInfo());
-        VolumeMetrics volumes = new VolumeMetrics(facts.claimFolders(), facts.drivers()::of);
+        VolumeMetrics volumes = new VolumeMetrics(facts.claimDirectories(), facts.drivers()::of);
         this.summary = new StatsSummary(cri, facts.pods(), volumes, config, facts.cgroupDriver());
         this.containerMetrics = new ContainerMetrics(cri, facts.pods(), facts.cgroupDriver());
         this.agentMetrics = new KubeletMetrics(cri, config.identity(), facts.probes(), volumes, facts.answeringNodes());

@@ -22,14 +22,14 @@ public final class LogRotation {
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final CriClient cri;
-    private final long mostBytes;
-    private final int mostFiles;
+    private final long maxBytes;
+    private final int maxFiles;
     private final InstantSource clock;
 
-    public LogRotation(CriClient cri, long mostBytes, int mostFiles, InstantSource clock) {
+    public LogRotation(CriClient cri, long maxBytes, int maxFiles, InstantSource clock) {
         this.cri = cri;
-        this.mostBytes = mostBytes;
-        this.mostFiles = mostFiles;
+        this.maxBytes = maxBytes;
+        this.maxFiles = maxFiles;
         this.clock = clock;
     }
 
@@ -49,7 +49,7 @@ public final class LogRotation {
     private void rotate(String id, String path) {
         Path log = Path.of(path);
         try {
-            if (path.isEmpty() || !Files.exists(log) || Files.size(log) < mostBytes) {
+            if (path.isEmpty() || !Files.exists(log) || Files.size(log) < maxBytes) {
                 return;
             }
             Files.move(log, LogFiles.aside(log, STAMP.format(clock.instant())));
@@ -62,7 +62,7 @@ public final class LogRotation {
 
     private void dropOldest(Path log) throws IOException {
         for (Path old :
-                LogFiles.rotated(log).stream().skip(Math.max(0, mostFiles - 1)).toList()) {
+                LogFiles.rotated(log).stream().skip(Math.max(0, maxFiles - 1)).toList()) {
             Files.deleteIfExists(old);
         }
     }

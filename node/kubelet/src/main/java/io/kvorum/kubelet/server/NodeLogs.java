@@ -46,8 +46,8 @@ final class NodeLogs {
         }
     }
 
-    static String listing(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    static String listing(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             List<String> names = files.map(file -> file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
                     .sorted()
                     .toList();

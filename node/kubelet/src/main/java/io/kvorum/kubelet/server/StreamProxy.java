@@ -39,7 +39,7 @@ final class StreamProxy {
     void serve(Exchange exchange, URI url, String query) throws IOException {
         Headers asked = exchange.requestHeaders();
         if (asked.first("Upgrade").isEmpty()) {
-            refuse(exchange, "Upgrade request required");
+            reject(exchange, "Upgrade request required");
             return;
         }
         List<String> protocols = webSocketProtocols(asked);
@@ -49,7 +49,7 @@ final class StreamProxy {
                 && protocols.isEmpty()
                 && asked.first("Sec-WebSocket-Protocol").isPresent()) {
             // A client that offers only protocols that containerd lacks falls back to SPDY on this response.
-            refuse(
+            reject(
                     exchange,
                     "none of the offered WebSocket subprotocols is supported; use v4.channel.k8s.io or SPDY/3.1");
             return;
@@ -73,7 +73,7 @@ final class StreamProxy {
         }
     }
 
-    private static void refuse(Exchange exchange, String why) throws IOException {
+    private static void reject(Exchange exchange, String why) throws IOException {
         exchange.respond(400, "text/plain; charset=utf-8", (why + "\n").getBytes(StandardCharsets.UTF_8));
     }
 

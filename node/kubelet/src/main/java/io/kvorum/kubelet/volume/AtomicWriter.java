@@ -28,28 +28,28 @@ final class AtomicWriter {
     private static final DateTimeFormatter DATED =
             DateTimeFormatter.ofPattern("'..'uuuu_MM_dd_HH_mm_ss.SSSSSSSSS").withZone(ZoneOffset.UTC);
 
-    private final Path folder;
+    private final Path directory;
     private final Path staging;
     private final Optional<Long> group;
 
     /** New files are first written in {@code staging}, on the same file system and inaccessible to containers. */
-    AtomicWriter(Path folder, Path staging, Optional<Long> group) {
-        this.folder = folder;
+    AtomicWriter(Path directory, Path staging, Optional<Long> group) {
+        this.directory = directory;
         this.staging = staging;
         this.group = group;
     }
 
     /** Makes the directory contain exactly these files. Returns false if it already did. */
     boolean write(SortedMap<String, FileContent> files, Instant now) throws IOException {
-        Files.createDirectories(folder);
-        Path pointer = folder.resolve("..data");
+        Files.createDirectories(directory);
+        Path pointer = directory.resolve("..data");
         Optional<Path> before = dated(pointer);
         if (before.isPresent() && holds(before.get(), files)) {
             return false;
         }
-        Path fresh = folder.resolve(DATED.format(now));
+        Path fresh = directory.resolve(DATED.format(now));
         Files.move(staged(files), fresh, StandardCopyOption.ATOMIC_MOVE);
-        Path temporary = folder.resolve("..data_tmp");
+        Path temporary = directory.resolve("..data_tmp");
         Directories.delete(temporary);
         Files.createSymbolicLink(temporary, fresh.getFileName());
         Files.move(temporary, pointer, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -71,7 +71,7 @@ final class AtomicWriter {
                 && target.getNameCount() == 1
                 && target.toString().startsWith("..")
                 && target.toString().length() > 2;
-        return Optional.of(folder.resolve(target.getFileName() == null ? Path.of("..data") : target.getFileName()))
+        return Optional.of(directory.resolve(target.getFileName() == null ? Path.of("..data") : target.getFileName()))
                 .filter(named -> plain && Files.isDirectory(named, LinkOption.NOFOLLOW_LINKS));
     }
 
@@ -136,7 +136,7 @@ final class AtomicWriter {
 
     private void linkNames(SortedMap<String, FileContent> files) throws IOException {
         for (String name : topNames(files)) {
-            Path link = folder.resolve(name);
+            Path link = directory.resolve(name);
             Path target = Path.of("..data", name);
             if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target)) {
                 Directories.delete(link);
@@ -160,7 +160,7 @@ final class AtomicWriter {
     }
 
     private void deleteWhere(Predicate<String> unwanted) throws IOException {
-        try (Stream<Path> present = Files.list(folder)) {
+        try (Stream<Path> present = Files.list(directory)) {
             for (Path path : present.toList()) {
                 if (unwanted.test(path.getFileName().toString())) {
                     Directories.delete(path);

@@ -19,16 +19,16 @@ public final class ClaimDirectories {
 
     /** @param places all the pod's volumes, by name */
     void keep(Pod pod, Map<String, PreparedVolume> places) {
-        Map<ObjectKey, Path> folders = new HashMap<>();
+        Map<ObjectKey, Path> directories = new HashMap<>();
         for (Volume volume : pod.getSpec().getVolumes()) {
             Optional<ObjectKey> claim = PodClaims.of(pod, volume)
                     .filter(key -> !ClaimUse.of(pod, volume, key.name(), false).asDevice());
             @Nullable PreparedVolume place = places.get(volume.getName());
             if (claim.isPresent() && place != null) {
-                folders.put(claim.get(), place.path());
+                directories.put(claim.get(), place.path());
             }
         }
-        byPodUid.put(pod.getMetadata().getUid(), folders);
+        byPodUid.put(pod.getMetadata().getUid(), directories);
     }
 
     void forget(String podUid) {
@@ -38,7 +38,7 @@ public final class ClaimDirectories {
     /** One directory per claim. Excludes block devices. */
     public SortedMap<ObjectKey, Path> all() {
         SortedMap<ObjectKey, Path> all = new TreeMap<>();
-        byPodUid.values().forEach(folders -> all.putAll(folders));
+        byPodUid.values().forEach(directories -> all.putAll(directories));
         return all;
     }
 }

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import java.util.stream.Stream;
 
 /** The way a pod uses a claim: in its containers' volumeMounts or in their volumeDevices. */
-record ClaimUse(String claim, boolean readOnly, boolean asFolder, boolean asDevice) {
+record ClaimUse(String claim, boolean readOnly, boolean asDirectory, boolean asDevice) {
     static ClaimUse of(Pod pod, Volume volume, String claim, boolean readOnly) {
         return new ClaimUse(
                 claim,

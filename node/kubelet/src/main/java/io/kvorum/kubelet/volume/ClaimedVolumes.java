@@ -75,7 +75,7 @@ final class ClaimedVolumes {
         }
         Path place = placeOf(volume);
         if (isMadeBefore(volume)) {
-            requireFolder(volume, place);
+            requireDirectory(volume, place);
         }
         boolean found = Files.exists(place);
         if (volume.getSpec().getHostPath() != null) {
@@ -120,11 +120,11 @@ final class ClaimedVolumes {
 
     private static void requireMode(PersistentVolume volume, ClaimUse use) {
         boolean isDevice = VolumeMatch.isBlockDevice(volume);
-        if (isDevice && use.asFolder()) {
-            throw refused(volume, "is a block device; list it in volumeDevices, not in volumeMounts");
+        if (isDevice && use.asDirectory()) {
+            throw rejected(volume, "is a block device; list it in volumeDevices, not in volumeMounts");
         }
         if (!isDevice && use.asDevice()) {
-            throw refused(volume, "is not a block device; list it in volumeMounts, not in volumeDevices");
+            throw rejected(volume, "is not a block device; list it in volumeMounts, not in volumeDevices");
         }
     }
 
@@ -132,7 +132,7 @@ final class ClaimedVolumes {
         if (volume.getSpec().getFc() != null) {
             FibreChannelDisk disk = fibreChannelDisk(volume);
             if (disk.fileSystem().readOnly() && !use.readOnly()) {
-                throw refused(
+                throw rejected(
                         volume,
                         "is a read-only block device; also set readOnly where the pod references persistentvolumeclaim \"%s\""
                                 .formatted(use.claim()));
@@ -141,7 +141,7 @@ final class ClaimedVolumes {
         }
         Path place = placeOf(volume);
         if (volume.getSpec().getLocal() == null || !HostPaths.isBlockDevice(place)) {
-            throw refused(
+            throw rejected(
                     volume,
                     "requires the block device %s, which does not exist on this node; attach it, or correct local.path"
                             .formatted(place));
@@ -191,7 +191,7 @@ final class ClaimedVolumes {
                         REASON, "persistentvolumeclaim \"" + claimName + "\" is not bound to a volume"));
         if (!VolumeMatch.isFor(claimed.volume(), claimed.claim())) {
             ObjectReference owner = claimed.volume().getSpec().getClaimRef();
-            throw refused(
+            throw rejected(
                     claimed.volume(),
                     "belongs to persistentvolumeclaim \"%s/%s\"%s"
                             .formatted(
@@ -211,7 +211,7 @@ final class ClaimedVolumes {
         Node node = objects.node(name)
                 .orElseThrow(() -> new SetupFailed(REASON, "node \"" + name + "\" is not registered yet"));
         if (!VolumeMatch.isReachable(volume, node)) {
-            throw refused(
+            throw rejected(
                     volume,
                     "requires a node where %s, but this is node \"%s\"; run the pod on a matching node"
                             .formatted(NodeSelectors.text(required.get()), name));
@@ -225,16 +225,16 @@ final class ClaimedVolumes {
         if (volume.getSpec().getLocal() != null) {
             return Path.of(volume.getSpec().getLocal().getPath());
         }
-        throw refused(
+        throw rejected(
                 volume,
                 "is not a local, hostPath, nfs or fc volume, or an iscsi disk with a file system; use a CSI "
                         + "driver for this storage");
     }
 
     /** A missing directory is never created: a database would start empty in it while its data is elsewhere. */
-    private static void requireFolder(PersistentVolume volume, Path place) {
+    private static void requireDirectory(PersistentVolume volume, Path place) {
         if (!Files.isDirectory(place)) {
-            throw refused(
+            throw rejected(
                     volume,
                     ("requires the directory %s, which does not exist on this node; restore the data, or create the "
                                     + "directory for a new volume")
@@ -265,7 +265,7 @@ final class ClaimedVolumes {
                 .flatMap(context -> Optional.ofNullable(context.getFsGroup()));
     }
 
-    private static SetupFailed refused(PersistentVolume volume, String why) {
+    private static SetupFailed rejected(PersistentVolume volume, String why) {
         return new SetupFailed(
                 REASON,
                 "persistentvolume \"%s\" %s".formatted(volume.getMetadata().getName(), why));

@@ -13,7 +13,7 @@ import java.nio.file.Path;
  */
 final class GroupOwnership {
     private static final int FILE_BITS = 0660;
-    private static final int FOLDER_BITS = 02770;
+    private static final int DIRECTORY_BITS = 02770;
     private static final int PERMISSION_BITS = 07777;
     /** Each level costs an open file; deeper ones keep their owner. */
     private static final int DEEPEST = 1000;
@@ -27,7 +27,7 @@ final class GroupOwnership {
     /** Returns true if the root directory has the group and mode that {@link #give} sets last. */
     boolean holds(Path volume) throws IOException {
         return (int) Files.getAttribute(volume, "unix:gid") == group
-                && ((int) Files.getAttribute(volume, "unix:mode") & FOLDER_BITS) == FOLDER_BITS;
+                && ((int) Files.getAttribute(volume, "unix:mode") & DIRECTORY_BITS) == DIRECTORY_BITS;
     }
 
     void give(Path volume) throws IOException {
@@ -40,7 +40,7 @@ final class GroupOwnership {
         if (file.isLink()) {
             return;
         }
-        if (file.isFolder() && depth < DEEPEST) {
+        if (file.isDirectory() && depth < DEEPEST) {
             try (DirectoryStream<Path> content = Files.newDirectoryStream(file.path())) {
                 for (Path each : content) {
                     giveChild(file, each.getFileName(), depth + 1);
@@ -48,7 +48,7 @@ final class GroupOwnership {
             }
         }
         Path path = file.path();
-        int wanted = (file.mode() & PERMISSION_BITS) | (file.isFolder() ? FOLDER_BITS : FILE_BITS);
+        int wanted = (file.mode() & PERMISSION_BITS) | (file.isDirectory() ? DIRECTORY_BITS : FILE_BITS);
         boolean owned = (int) Files.getAttribute(path, "unix:gid") == group;
         if (!owned) {
             Files.setAttribute(path, "unix:gid", group);
@@ -59,8 +59,8 @@ final class GroupOwnership {
         }
     }
 
-    private void giveChild(PinnedFile folder, Path name, int depth) throws IOException {
-        try (PinnedFile child = folder.child(name)) {
+    private void giveChild(PinnedFile directory, Path name, int depth) throws IOException {
+        try (PinnedFile child = directory.child(name)) {
             give(child, depth);
         } catch (NoSuchFileException gone) {
             // Its owner removed it meanwhile.

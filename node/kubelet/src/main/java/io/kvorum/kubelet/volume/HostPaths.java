@@ -58,13 +58,13 @@ final class HostPaths {
 
     private static void requireFile(Path path) {
         if (!Files.isRegularFile(path)) {
-            throw refused(path, "file");
+            throw rejected(path, "file");
         }
     }
 
     private static void require(Path path, int bits, String what) throws IOException {
         if (!is(path, bits)) {
-            throw refused(path, what);
+            throw rejected(path, what);
         }
     }
 
@@ -72,7 +72,7 @@ final class HostPaths {
         return Files.exists(path) && ((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) == bits;
     }
 
-    private static SetupFailed refused(Path path, String what) {
+    private static SetupFailed rejected(Path path, String what) {
         return new SetupFailed("FailedMount", "hostPath type check failed: %s is not a %s".formatted(path, what));
     }
 }

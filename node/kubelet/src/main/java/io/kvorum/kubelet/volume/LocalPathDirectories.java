@@ -24,11 +24,11 @@ public final class LocalPathDirectories {
      * @param bytes the quota, if the file system supports quotas; 0 for none
      * @return true if the quota is enforced
      */
-    public static boolean make(LocalPathDirectory folder, long bytes) throws IOException {
-        Files.createDirectories(folder.root());
-        restrictIfPresent(folder.root());
-        make(folder);
-        return bytes > 0 && ProjectQuota.limit(folder.path(), bytes);
+    public static boolean make(LocalPathDirectory directory, long bytes) throws IOException {
+        Files.createDirectories(directory.root());
+        restrictIfPresent(directory.root());
+        make(directory);
+        return bytes > 0 && ProjectQuota.limit(directory.path(), bytes);
     }
 
     /** Makes a root inaccessible to other users of the host, as K3s does. The volumes under it are writable by any container user. */
@@ -44,9 +44,10 @@ public final class LocalPathDirectories {
      *
      * @return true if the quota is enforced
      */
-    public static boolean resize(LocalPathDirectory folder, long bytes) throws IOException {
-        folder.requireNoLinks();
-        return Files.isDirectory(folder.path(), LinkOption.NOFOLLOW_LINKS) && ProjectQuota.limit(folder.path(), bytes);
+    public static boolean resize(LocalPathDirectory directory, long bytes) throws IOException {
+        directory.requireNoLinks();
+        return Files.isDirectory(directory.path(), LinkOption.NOFOLLOW_LINKS)
+                && ProjectQuota.limit(directory.path(), bytes);
     }
 
     /**
@@ -54,27 +55,27 @@ public final class LocalPathDirectories {
      *
      * @return false, because there is no quota
      */
-    public static boolean makeOnShare(LocalPathDirectory folder) throws IOException {
-        if (!Files.isDirectory(folder.root())) {
-            throw new IOException("the directory %s does not exist; mount the share".formatted(folder.root()));
+    public static boolean makeOnShare(LocalPathDirectory directory) throws IOException {
+        if (!Files.isDirectory(directory.root())) {
+            throw new IOException("the directory %s does not exist; mount the share".formatted(directory.root()));
         }
-        make(folder);
+        make(directory);
         return false;
     }
 
     private static void make(LocalPathDirectory volume) throws IOException {
-        Path folder = volume.path();
+        Path directory = volume.path();
         volume.requireNoLinks();
-        if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             FileStore disk = Files.getFileStore(volume.root());
             requireRoom(volume.root(), disk.getUsableSpace(), disk.getTotalSpace());
             Files.createDirectories(volume.parent());
-            Files.createDirectory(folder);
+            Files.createDirectory(directory);
         }
         // Also after a crash at this point, because nothing else makes it writable for the container's user.
-        if (Directories.isEmpty(folder)) {
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-            for (Path each = folder;
+        if (Directories.isEmpty(directory)) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+            for (Path each = directory;
                     each.startsWith(volume.root());
                     each = each.resolve("..").normalize()) {
                 Directories.sync(each);
@@ -94,10 +95,10 @@ public final class LocalPathDirectories {
      *
      * @return false, because there is no quota any more
      */
-    public static boolean remove(LocalPathDirectory folder) throws IOException {
-        folder.requireNoLinks();
-        ProjectQuota.release(folder.path());
-        Directories.delete(folder.path());
+    public static boolean remove(LocalPathDirectory directory) throws IOException {
+        directory.requireNoLinks();
+        ProjectQuota.release(directory.path());
+        Directories.delete(directory.path());
         return false;
     }
 }

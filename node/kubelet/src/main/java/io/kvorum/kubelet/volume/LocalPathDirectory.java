@@ -24,24 +24,24 @@ public record LocalPathDirectory(Path root, Path path) {
         return new LocalPathDirectory(root, root.resolve(name));
     }
 
-    /** @param folder a relative path, from the {@code pathPattern} of a StorageClass */
-    public static LocalPathDirectory below(String root, String folder) {
+    /** @param directory a relative path, from the {@code pathPattern} of a StorageClass */
+    public static LocalPathDirectory below(String root, String directory) {
         Path all = root(root);
-        Path path = all.resolve(folder);
-        if (folder.isEmpty() || !path.equals(path.normalize()) || !path.startsWith(all) || path.equals(all)) {
+        Path path = all.resolve(directory);
+        if (directory.isEmpty() || !path.equals(path.normalize()) || !path.startsWith(all) || path.equals(all)) {
             throw new IllegalArgumentException(
-                    "\"%s\" is not a valid volume directory under %s".formatted(folder, root));
+                    "\"%s\" is not a valid volume directory under %s".formatted(directory, root));
         }
         return new LocalPathDirectory(all, path);
     }
 
     private static Path root(String text) {
-        Path folder = Path.of(text);
-        if (!folder.isAbsolute() || !folder.equals(folder.normalize()) || folder.getNameCount() == 0) {
+        Path directory = Path.of(text);
+        if (!directory.isAbsolute() || !directory.equals(directory.normalize()) || directory.getNameCount() == 0) {
             throw new IllegalArgumentException(
                     "\"%s\" is not a valid directory for volumes; use an absolute path".formatted(text));
         }
-        return folder;
+        return directory;
     }
 
     /** The parent of the volume's directory. */

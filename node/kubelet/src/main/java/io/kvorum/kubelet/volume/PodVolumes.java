@@ -69,7 +69,7 @@ public final class PodVolumes {
     /** By pod UID; removed with the pod. */
     private final Map<String, SortedMap<String, PreparedVolume>> known = new ConcurrentHashMap<>();
 
-    private final ClaimDirectories claimFolders = new ClaimDirectories();
+    private final ClaimDirectories claimDirectories = new ClaimDirectories();
 
     /** The providers of CSI and image volumes. */
     public record Sources(CsiMounter drivers, ImageVolumes images) {}
@@ -90,7 +90,7 @@ public final class PodVolumes {
 
     /** Sets up every volume of a pod that has no running container, after checking that it may have them here. */
     public void setUp(PodFields fields) {
-        refuseDevices(fields.pod());
+        rejectDevices(fields.pod());
         prepare(fields, Stage.BEGINS, _ -> {});
     }
 
@@ -104,7 +104,7 @@ public final class PodVolumes {
     }
 
     /** Only a claim can be a block device. */
-    private static void refuseDevices(Pod pod) {
+    private static void rejectDevices(Pod pod) {
         Set<String> claimed = pod.getSpec().getVolumes().stream()
                 .filter(volume -> PodClaims.of(pod, volume).isPresent())
                 .map(Volume::getName)
@@ -149,7 +149,7 @@ public final class PodVolumes {
             throw failures.getFirst();
         }
         known.put(uid, places);
-        claimFolders.keep(fields.pod(), places);
+        claimDirectories.keep(fields.pod(), places);
         return places;
     }
 
@@ -335,7 +335,7 @@ public final class PodVolumes {
             mounts.below(target).forEach(mounts::unmount);
             Directories.delete(target);
             Files.createDirectories(target.getParent());
-            if (part.file().isFolder()) {
+            if (part.file().isDirectory()) {
                 Files.createDirectory(target);
             } else {
                 Files.createFile(target);
@@ -359,7 +359,7 @@ public final class PodVolumes {
 
     /** Releases only the pod's CSI volumes. Idempotent. */
     public void letGo(String podUid) throws IOException {
-        claimFolders.forget(podUid);
+        claimDirectories.forget(podUid);
         // subPaths first, or a driver may find its volume busy.
         unmountAll(paths.pod(podUid).resolve(PARTS));
         ofDrivers.release(podUid);
@@ -401,8 +401,8 @@ public final class PodVolumes {
         }
     }
 
-    public ClaimDirectories claimFolders() {
-        return claimFolders;
+    public ClaimDirectories claimDirectories() {
+        return claimDirectories;
     }
 
     /** The pods that have a directory on this node. */

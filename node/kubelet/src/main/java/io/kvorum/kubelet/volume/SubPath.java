@@ -14,7 +14,7 @@ import java.util.Deque;
  * links are followed only within the volume. The result stays open until this is closed. Not thread-safe.
  */
 final class SubPath implements AutoCloseable {
-    private static final int MOST_LINKS = 40;
+    private static final int MAX_LINKS = 40;
     private static final int PERMISSION_BITS = 07777;
 
     private final String text;
@@ -84,7 +84,7 @@ final class SubPath implements AutoCloseable {
             return;
         }
         next.close();
-        if (++links > MOST_LINKS) {
+        if (++links > MAX_LINKS) {
             throw new IOException("subPath " + text + " has too many levels of symbolic links");
         }
         enqueue(Files.readSymbolicLink(here.path().resolve(name)));
@@ -100,7 +100,7 @@ final class SubPath implements AutoCloseable {
                 return here.child(name);
             }
             PinnedFile made = here.child(name);
-            if (made.isFolder()) {
+            if (made.isDirectory()) {
                 Files.setAttribute(made.path(), "unix:mode", way.getFirst().mode() & PERMISSION_BITS);
             }
             return made;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class DraManagerTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final FakeClusterObjects objects = new FakeClusterObjects();
     private final DraDrivers drivers = new DraDrivers();
@@ -38,15 +38,15 @@ class DraManagerTest {
 
     @BeforeEach
     void aDriverWithACard() throws IOException {
-        Files.createDirectories(folder.resolve("kubelet/pods"));
-        driver = new FakeDraDriver(folder.resolve("dra.sock"), folder.resolve("cdi"));
-        drivers.add(FakeDraDriver.NAME, folder.resolve("dra.sock"), List.of("v1.DRAPlugin", "v1beta1.DRAPlugin"));
+        Files.createDirectories(directory.resolve("kubelet/pods"));
+        driver = new FakeDraDriver(directory.resolve("dra.sock"), directory.resolve("cdi"));
+        drivers.add(FakeDraDriver.NAME, directory.resolve("dra.sock"), List.of("v1.DRAPlugin", "v1beta1.DRAPlugin"));
         devices = started();
     }
 
     private DraManager started() {
-        NodePaths paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
-        return new DraManager(paths, objects, drivers, List.of(folder.resolve("none"), folder.resolve("cdi")));
+        NodePaths paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
+        return new DraManager(paths, objects, drivers, List.of(directory.resolve("none"), directory.resolve("cdi")));
     }
 
     @AfterEach
@@ -135,7 +135,7 @@ class DraManagerTest {
         Pod pod = pod("a", "left");
         claim("left", pod);
         driver.trouble = "card is on fire";
-        assertRefused(pod, "card is on fire");
+        assertRejected(pod, "card is on fire");
 
         driver.trouble = "";
         devices.prepare(pod);
@@ -148,9 +148,9 @@ class DraManagerTest {
     @Test
     void aPodWithoutItsClaimsDevicesDoesNotStart() {
         Pod pod = pod("a", "left");
-        assertRefused(pod, "resourceclaim \"left\" not found");
+        assertRejected(pod, "resourceclaim \"left\" not found");
         claim("left");
-        assertRefused(pod, "resourceclaim \"left\" is not reserved for this pod");
+        assertRejected(pod, "resourceclaim \"left\" is not reserved for this pod");
         assertThat(driver.calls).isEmpty();
     }
 
@@ -172,10 +172,10 @@ class DraManagerTest {
 
     @Test
     void whatAnotherDriverDescribesBadlyKeepsNoContainerFromStarting() throws IOException {
-        Files.write(folder.resolve("cdi/a.json"), new byte[] {'"', (byte) 0xff, '"'});
-        Files.writeString(folder.resolve("cdi/b.yaml"), "kind: [");
-        Files.writeString(folder.resolve("cdi/c.yaml"), "");
-        Files.createDirectory(folder.resolve("cdi/d.json"));
+        Files.write(directory.resolve("cdi/a.json"), new byte[] {'"', (byte) 0xff, '"'});
+        Files.writeString(directory.resolve("cdi/b.yaml"), "kind: [");
+        Files.writeString(directory.resolve("cdi/c.yaml"), "");
+        Files.createDirectory(directory.resolve("cdi/d.json"));
         Pod pod = pod("a", "left");
         claim("left", pod);
         devices.prepare(pod);
@@ -187,12 +187,12 @@ class DraManagerTest {
 
     @Test
     void aDriverWithAnUnsupportedVersionReceivesTheReason() {
-        assertThatThrownBy(() -> drivers.add("old", folder.resolve("old.sock"), List.of("1.0.0")))
+        assertThatThrownBy(() -> drivers.add("old", directory.resolve("old.sock"), List.of("1.0.0")))
                 .isInstanceOf(PluginRejected.class)
                 .hasMessageContaining("upgrade the driver");
     }
 
-    private void assertRefused(Pod pod, String why) {
+    private void assertRejected(Pod pod, String why) {
         assertThatThrownBy(() -> devices.prepare(pod))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageStartingWith("Failed to prepare dynamic resources: ")

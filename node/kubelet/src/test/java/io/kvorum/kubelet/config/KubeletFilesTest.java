@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KubeletFilesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void filesAreEquivalentToArgumentsWhichOverrideThem() throws IOException {
@@ -33,7 +33,7 @@ class KubeletFilesTest {
         write("20-till.conf", "evictionHard: {memory.available: 100Mi}\n");
         write("notes.txt", "maxPods: 2");
 
-        assertThat(KubeletFiles.with(Map.of("container-log-max-size", "2Mi"), folder)
+        assertThat(KubeletFiles.with(Map.of("container-log-max-size", "2Mi"), directory)
                         .values())
                 .containsOnly(
                         Map.entry("max-pods", "50"),
@@ -48,10 +48,11 @@ class KubeletFilesTest {
         Path own = write("own.yaml", "maxPods: 50\ncontainerLogMaxFiles: 2\n");
         write("10.conf", "maxPods: 60");
 
-        assertThat(KubeletFiles.with(Map.of("config", own.toString()), folder).values())
+        assertThat(KubeletFiles.with(Map.of("config", own.toString()), directory)
+                        .values())
                 .containsEntry("max-pods", "60")
                 .containsEntry("container-log-max-files", "2");
-        assertThatThrownBy(() -> KubeletFiles.with(Map.of("config", "/nowhere.yaml"), folder))
+        assertThatThrownBy(() -> KubeletFiles.with(Map.of("config", "/nowhere.yaml"), directory))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("/nowhere.yaml");
     }
@@ -60,14 +61,14 @@ class KubeletFilesTest {
     void aWrongValueIsReportedWithTheFileThatHasIt() throws IOException {
         Path file = write("10-shop.conf", "maxPods: many\ncontainerLogMaxFiles: few\n");
 
-        assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of(), folder)))
+        assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of(), directory)))
                 .isInstanceOf(OperatorError.class)
                 .hasMessage("maxPods in " + file + " must be a number, not \"many\"");
-        assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of("max-pods", "some"), folder)))
+        assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of("max-pods", "some"), directory)))
                 .hasMessage("--kubelet-arg max-pods must be a number, not \"some\"");
     }
 
     private Path write(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
+        return Files.writeString(directory.resolve(name), text);
     }
 }

@@ -25,7 +25,7 @@ class SysctlRulesTest {
         assertThatThrownBy(() -> rules.check(pod))
                 .isInstanceOfSatisfying(
                         SetupFailed.class,
-                        refusal -> org.assertj.core.api.Assertions.assertThat(refusal.reason())
+                        rejection -> org.assertj.core.api.Assertions.assertThat(rejection.reason())
                                 .isEqualTo("SysctlForbidden"))
                 .hasMessageContaining(why);
     }

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CniDirectoriesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void anInstalledNetworkFindsTheBasicPluginsAndKeepsItsOwn() throws IOException {
-        Path debian = Files.createDirectory(folder.resolve("debian"));
+        Path debian = Files.createDirectory(directory.resolve("debian"));
         for (String name : List.of("loopback", "bridge", "host-local", "portmap", "dhcp")) {
             Files.writeString(debian.resolve(name), "Debian's");
         }
-        var cni = new CniDirectories(folder.resolve("net.d"), folder.resolve("opt/cni/bin"));
+        var cni = new CniDirectories(directory.resolve("net.d"), directory.resolve("opt/cni/bin"));
         Files.createDirectories(cni.plugins());
         Files.writeString(cni.plugins().resolve("host-local"), "Calico's");
 
@@ -33,13 +33,13 @@ class CniDirectoriesTest {
     /** Such as Multus, as K3s's documentation installs it. */
     @Test
     void anAddedPluginIsKeptAlongsideTheHostsPlugins() throws IOException {
-        Path debian = Files.createDirectory(folder.resolve("debian"));
+        Path debian = Files.createDirectory(directory.resolve("debian"));
         Files.writeString(debian.resolve("bridge"), "Debian's");
         Files.writeString(debian.resolve("dhcp"), "Debian's");
-        var cni = new CniDirectories(folder.resolve("net.d"), folder.resolve("data/cni"));
+        var cni = new CniDirectories(directory.resolve("net.d"), directory.resolve("data/cni"));
         Files.createDirectories(cni.plugins());
         Files.writeString(cni.plugins().resolve("multus"), "its own");
-        Files.createSymbolicLink(cni.plugins().resolve("bridge"), folder.resolve("k3s"));
+        Files.createSymbolicLink(cni.plugins().resolve("bridge"), directory.resolve("k3s"));
 
         cni.linkPlugins(debian);
         cni.linkPlugins(debian);

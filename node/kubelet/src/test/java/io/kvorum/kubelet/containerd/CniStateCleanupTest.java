@@ -11,17 +11,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CniStateCleanupTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path results;
     private Path addresses;
     private CniStateCleanup records;
 
     @BeforeEach
-    void makeFolders() throws IOException {
-        results = Files.createDirectories(folder.resolve("results"));
-        addresses = Files.createDirectories(folder.resolve("networks/cbr0"));
-        records = new CniStateCleanup(folder);
+    void makeDirectories() throws IOException {
+        results = Files.createDirectories(directory.resolve("results"));
+        addresses = Files.createDirectories(directory.resolve("networks/cbr0"));
+        records = new CniStateCleanup(directory);
     }
 
     @Test
@@ -51,10 +51,10 @@ class CniStateCleanupTest {
 
     @Test
     void aHostThatNeverHadAPodHasNothingToCleanUp() {
-        CniStateCleanup none = new CniStateCleanup(folder.resolve("missing"));
+        CniStateCleanup none = new CniStateCleanup(directory.resolve("missing"));
         none.removeUnreadableResults();
         none.freeAddresses();
 
-        assertThat(folder.resolve("missing")).doesNotExist();
+        assertThat(directory.resolve("missing")).doesNotExist();
     }
 }

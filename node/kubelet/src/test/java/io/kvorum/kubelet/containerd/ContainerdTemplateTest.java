@@ -18,11 +18,11 @@ class ContainerdTemplateTest {
     private static final String BASE = "version = 2\nroot = \"/a$1\"\n";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private String rendered(String template) throws IOException {
-        Files.writeString(folder.resolve("config.toml.tmpl"), template);
-        return ContainerdTemplate.render(folder.resolve("config.toml"), BASE, true);
+        Files.writeString(directory.resolve("config.toml.tmpl"), template);
+        return ContainerdTemplate.render(directory.resolve("config.toml"), BASE, true);
     }
 
     @Test
@@ -34,7 +34,7 @@ class ContainerdTemplateTest {
     @Test
     void templateCanUseTheCgroupDriver() throws IOException {
         assertThat(rendered("SystemdCgroup = {{ .SystemdCgroup }}\n")).isEqualTo("SystemdCgroup = true\n");
-        assertThat(ContainerdTemplate.cgroupDriver(folder.resolve("config.toml")))
+        assertThat(ContainerdTemplate.cgroupDriver(directory.resolve("config.toml")))
                 .isEmpty();
     }
 
@@ -48,9 +48,9 @@ class ContainerdTemplateTest {
             version = 2;SystemdCgroup = false                                 | CGROUPFS
             """)
     void kubeletFollowsTheCgroupDriverOfTheTemplate(String lines, @Nullable CgroupDriver expected) throws IOException {
-        Files.writeString(folder.resolve("config.toml.tmpl"), lines.replace(';', '\n'));
+        Files.writeString(directory.resolve("config.toml.tmpl"), lines.replace(';', '\n'));
 
-        assertThat(ContainerdTemplate.cgroupDriver(folder.resolve("config.toml")))
+        assertThat(ContainerdTemplate.cgroupDriver(directory.resolve("config.toml")))
                 .isEqualTo(Optional.ofNullable(expected));
     }
 
@@ -63,9 +63,9 @@ class ContainerdTemplateTest {
     void whatIsNotUnderstoodOrForAnotherVersionChangesNothing() throws IOException {
         assertThat(rendered("{{ template \"base\" . }}\n{{ if .IsRunningInUserNS }}x{{ end }}\n"))
                 .isEqualTo(BASE);
-        Files.delete(folder.resolve("config.toml.tmpl"));
-        Files.writeString(folder.resolve("config-v3.toml.tmpl"), "version = 3\n");
-        assertThat(ContainerdTemplate.render(folder.resolve("config.toml"), BASE, true))
+        Files.delete(directory.resolve("config.toml.tmpl"));
+        Files.writeString(directory.resolve("config-v3.toml.tmpl"), "version = 3\n");
+        assertThat(ContainerdTemplate.render(directory.resolve("config.toml"), BASE, true))
                 .isEqualTo(BASE);
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ImageListsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<String> pulled = new ArrayList<>();
     private boolean isAway;
@@ -26,9 +26,9 @@ class ImageListsTest {
 
     @Test
     void theImagesOfAListArePulledOnceAndAgainWhenItChanges() throws IOException {
-        var lists = new ImageLists(folder, this::pull);
-        Path list = Files.writeString(folder.resolve("shop.txt"), "docker.io/library/redis:7\n\n# later\nnginx \n");
-        Files.writeString(folder.resolve("notes.md"), "postgres\n");
+        var lists = new ImageLists(directory, this::pull);
+        Path list = Files.writeString(directory.resolve("shop.txt"), "docker.io/library/redis:7\n\n# later\nnginx \n");
+        Files.writeString(directory.resolve("notes.md"), "postgres\n");
 
         lists.pullNew();
         lists.pullNew();
@@ -41,8 +41,8 @@ class ImageListsTest {
 
     @Test
     void anUnavailableRegistryIsRetried() throws IOException {
-        var lists = new ImageLists(folder, this::pull);
-        Files.writeString(folder.resolve("shop.txt"), "nginx\n");
+        var lists = new ImageLists(directory, this::pull);
+        Files.writeString(directory.resolve("shop.txt"), "nginx\n");
         isAway = true;
         lists.pullNew();
         isAway = false;

@@ -45,7 +45,7 @@ class CsiMounterTest {
             .build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final FakeClusterObjects objects = new FakeClusterObjects();
     private final FakeMounts mounts = new FakeMounts();
@@ -56,9 +56,9 @@ class CsiMounterTest {
 
     @BeforeEach
     void aDriverThatNeedsNoAttaching() {
-        paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
-        Path socket = folder.resolve("csi.sock");
-        driver = new FakeCsiDriver(socket, folder.resolve("data"), mounts, Set.of(1L, 3L));
+        paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
+        Path socket = directory.resolve("csi.sock");
+        driver = new FakeCsiDriver(socket, directory.resolve("data"), mounts, Set.of(1L, 3L));
         drivers.add(FakeCsiDriver.NAME, socket);
         volumes = new CsiMounter(paths, objects, drivers, mounts, Duration.ZERO);
         settings(new CSIDriverBuilder()
@@ -147,8 +147,8 @@ class CsiMounterTest {
         assertThat(driver.calls).containsExactly("NodeUnpublishVolume vol-1");
         volumes.release("b");
         assertThat(driver.calls).endsWith("NodeUnpublishVolume vol-1", "NodeUnstageVolume vol-1");
-        assertThat(mounts.below(folder)).isEmpty();
-        assertThat(folder.resolve("data/vol-1")).isDirectory();
+        assertThat(mounts.below(directory)).isEmpty();
+        assertThat(directory.resolve("data/vol-1")).isDirectory();
     }
 
     @Test
@@ -159,12 +159,12 @@ class CsiMounterTest {
         later.release("a");
 
         assertThat(driver.calls).endsWith("NodeUnpublishVolume vol-1", "NodeUnstageVolume vol-1");
-        assertThat(mounts.below(folder)).isEmpty();
+        assertThat(mounts.below(directory)).isEmpty();
     }
 
     @Test
     void aPartiallyMountedVolumeIsReleased() throws IOException {
-        driver.refusals.put("NodePublishVolume", Status.INTERNAL.withDescription("no route to nas"));
+        driver.rejections.put("NodePublishVolume", Status.INTERNAL.withDescription("no route to nas"));
 
         assertThatThrownBy(() -> volumes.mount(pod("a"), claimed(volume()), false))
                 .isInstanceOf(SetupFailed.class)
@@ -206,13 +206,13 @@ class CsiMounterTest {
         volumes.release("a");
 
         assertThat(driver.calls).endsWith("NodeUnpublishVolume vol-1", "NodeUnstageVolume vol-1");
-        assertThat(mounts.below(folder)).isEmpty();
+        assertThat(mounts.below(directory)).isEmpty();
     }
 
     @Test
     void aMountWithoutARecordIsKept() throws IOException {
         Path record = damagedRecord("old", "pvc-0", "");
-        mounts.bind(folder, record.resolveSibling("mount"), false);
+        mounts.bind(directory, record.resolveSibling("mount"), false);
 
         assertThatThrownBy(() -> volumes.release("old")).hasMessageContaining(record.toString());
     }

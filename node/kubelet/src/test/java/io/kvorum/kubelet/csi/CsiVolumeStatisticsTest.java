@@ -25,7 +25,7 @@ class CsiVolumeStatisticsTest {
     private static final long CONDITION = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final CsiDrivers drivers = new CsiDrivers();
     private CsiVolumeStatistics statistics;
@@ -33,19 +33,19 @@ class CsiVolumeStatisticsTest {
 
     @BeforeEach
     void aPodHasAVolume() throws IOException {
-        NodePaths paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
-        CsiPaths folders = new CsiPaths(paths);
+        NodePaths paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
+        CsiPaths directories = new CsiPaths(paths);
         InPod volume = new InPod("a", "pvc-1", false);
-        target = Files.createDirectories(folders.target(volume));
-        new VolumeRecord(FakeCsiDriver.NAME, "vol-1", "pvc-1", "h1", "", false).write(folders.of(volume));
-        Files.createDirectories(folder.resolve("data/vol-1/orders"));
+        target = Files.createDirectories(directories.target(volume));
+        new VolumeRecord(FakeCsiDriver.NAME, "vol-1", "pvc-1", "h1", "", false).write(directories.of(volume));
+        Files.createDirectories(directory.resolve("data/vol-1/orders"));
         statistics = new CsiVolumeStatistics(paths, drivers);
     }
 
     private FakeCsiDriver driver(Long... abilities) {
-        Path socket = folder.resolve("csi.sock");
+        Path socket = directory.resolve("csi.sock");
         drivers.add(FakeCsiDriver.NAME, socket);
-        return new FakeCsiDriver(socket, folder.resolve("data"), new FakeMounts(), Set.of(abilities));
+        return new FakeCsiDriver(socket, directory.resolve("data"), new FakeMounts(), Set.of(abilities));
     }
 
     @Test
@@ -57,7 +57,7 @@ class CsiVolumeStatisticsTest {
             assertThat(driver.last.get("NodeGetVolumeStats").text(2)).isEqualTo(target.toString());
             assertThat(statistics.troubles("a")).isEmpty();
 
-            Files.writeString(folder.resolve("data/vol-1.trouble"), "two of three copies are lost");
+            Files.writeString(directory.resolve("data/vol-1.trouble"), "two of three copies are lost");
             assertThat(statistics.troubles("a")).isEqualTo(Map.of("pvc-1", "two of three copies are lost"));
         }
     }
@@ -75,7 +75,7 @@ class CsiVolumeStatisticsTest {
     void aVolumeHasNoStatisticsIfItsDriverFailsOrIsDown() {
         assertThat(statistics.of(target)).isEmpty();
         try (FakeCsiDriver driver = driver(STATISTICS, CONDITION)) {
-            driver.refusals.put("NodeGetVolumeStats", Status.NOT_FOUND);
+            driver.rejections.put("NodeGetVolumeStats", Status.NOT_FOUND);
             assertThat(statistics.of(target)).isEmpty();
             assertThat(statistics.troubles("a")).isEmpty();
         }
@@ -85,7 +85,7 @@ class CsiVolumeStatisticsTest {
     @Test
     void aNonCsiDirectoryHasNoDriverStatistics() {
         try (FakeCsiDriver driver = driver(STAGE, STATISTICS)) {
-            assertThat(statistics.of(folder)).isEmpty();
+            assertThat(statistics.of(directory)).isEmpty();
             assertThat(statistics.of(target.resolveSibling("other"))).isEmpty();
             assertThat(driver.calls).isEmpty();
         }

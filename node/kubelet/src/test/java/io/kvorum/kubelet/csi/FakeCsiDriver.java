@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** A minimal CSI driver whose volumes are directories. It checks the order of calls as strictly as CSI allows. */
 public final class FakeCsiDriver implements AutoCloseable {
     public static final String NAME = "folders.example.com";
-    private static final long MOST_FILES = 100;
+    private static final long MAX_FILES = 100;
 
     /** Each call with its volume, in order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
@@ -31,7 +31,7 @@ public final class FakeCsiDriver implements AutoCloseable {
     final Map<String, WireMessage> last = new ConcurrentHashMap<>();
 
     /** The error of the next calls, by method name. */
-    final Map<String, Status> refusals = new ConcurrentHashMap<>();
+    final Map<String, Status> rejections = new ConcurrentHashMap<>();
 
     private final Path data;
     private final Mounts mounts;
@@ -79,9 +79,9 @@ public final class FakeCsiDriver implements AutoCloseable {
         return request -> {
             calls.add(name + " " + request.text(1));
             last.put(name, request);
-            Status refusal = refusals.get(name);
-            if (refusal != null) {
-                throw refusal.asRuntimeException();
+            Status rejection = rejections.get(name);
+            if (rejection != null) {
+                throw rejection.asRuntimeException();
             }
             try {
                 return question.answer(request);
@@ -138,8 +138,8 @@ public final class FakeCsiDriver implements AutoCloseable {
             files = all.count();
         }
         WireMessage answer = WireMessage.EMPTY
-                .with(1, usage(1, MOST_FILES << 10, files << 10))
-                .with(1, usage(2, MOST_FILES, files));
+                .with(1, usage(1, MAX_FILES << 10, files << 10))
+                .with(1, usage(2, MAX_FILES, files));
         Path trouble = data.resolve(request.text(1) + ".trouble");
         return Files.exists(trouble)
                 ? answer.with(2, WireMessage.EMPTY.with(1, true).with(2, Files.readString(trouble)))

@@ -28,19 +28,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DeviceManagerTest {
-    private final Path folder;
+    private final Path directory;
     private final List<io.kvorum.cri.runtime.Container> running = new ArrayList<>();
     private volatile CompletableFuture<Void> runtimeIsAsked = new CompletableFuture<>();
     private volatile CompletableFuture<Void> runtimeAnswers = CompletableFuture.completedFuture(null);
     private DeviceManager devices;
 
-    DeviceManagerTest(@TempDir Path folder) {
-        this.folder = folder;
+    DeviceManagerTest(@TempDir Path directory) {
+        this.directory = directory;
         this.devices = started();
     }
 
     private DeviceManager started() {
-        DeviceManager started = new DeviceManager(folder, this::containers);
+        DeviceManager started = new DeviceManager(directory, this::containers);
         started.start();
         return started;
     }
@@ -209,8 +209,8 @@ class DeviceManagerTest {
     /** As on a full disk: after a restart pods would otherwise run without their devices. */
     @Test
     void aPluginIsRejectedUntilItsResourceCanBePersisted() throws IOException {
-        Path resources = Files.createDirectory(folder.resolve("resources"));
-        try (var plugin = new FakeDevicePlugin(folder, Map.of("door", "Healthy"))) {
+        Path resources = Files.createDirectory(directory.resolve("resources"));
+        try (var plugin = new FakeDevicePlugin(directory, Map.of("door", "Healthy"))) {
             assertThatThrownBy(plugin::register).isInstanceOf(PluginFailed.class);
             assertThat(devices.counts()).isEmpty();
 
@@ -238,7 +238,7 @@ class DeviceManagerTest {
     }
 
     private FakeDevicePlugin registered(Map<String, String> health) {
-        FakeDevicePlugin plugin = new FakeDevicePlugin(folder, health);
+        FakeDevicePlugin plugin = new FakeDevicePlugin(directory, health);
         plugin.register();
         return plugin;
     }

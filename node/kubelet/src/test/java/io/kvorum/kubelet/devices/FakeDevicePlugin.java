@@ -20,18 +20,18 @@ import java.util.concurrent.TimeUnit;
 final class FakeDevicePlugin implements AutoCloseable {
     static final String RESOURCE = "shop.example/camera";
 
-    private final Path folder;
+    private final Path directory;
     private final PluginServer server;
     private final List<StreamObserver<WireMessage>> watchers = new ArrayList<>();
     private final CountDownLatch firstEnd = new CountDownLatch(1);
     private final List<String> prepared = new CopyOnWriteArrayList<>();
     private WireMessage devices = WireMessage.EMPTY;
 
-    FakeDevicePlugin(Path folder, Map<String, String> devices) {
-        this.folder = folder;
+    FakeDevicePlugin(Path directory, Map<String, String> devices) {
+        this.directory = directory;
         tell(devices);
         server = new PluginServer(
-                folder.resolve("camera.sock"),
+                directory.resolve("camera.sock"),
                 ServerServiceDefinition.builder(DevicePlugin.SERVICE)
                         .addMethod(
                                 PluginSocket.stream(DevicePlugin.SERVICE, "ListAndWatch"),
@@ -112,7 +112,7 @@ final class FakeDevicePlugin implements AutoCloseable {
                 .with(2, "camera.sock")
                 .with(3, RESOURCE)
                 .with(4, WireMessage.EMPTY);
-        new PluginSocket(folder.resolve("kubelet.sock"), "agent")
+        new PluginSocket(directory.resolve("kubelet.sock"), "agent")
                 .call("v1beta1.Registration", "Register", request, Duration.ofSeconds(30));
     }
 

@@ -21,7 +21,7 @@ class EphemeralStorageLimitsTest {
 
     private final Map<Path, Long> used = new HashMap<>();
     private final EphemeralStorageLimits storage =
-            new EphemeralStorageLimits(PATHS, folder -> used.getOrDefault(folder, 0L));
+            new EphemeralStorageLimits(PATHS, directory -> used.getOrDefault(directory, 0L));
 
     private static Volume emptyDir(String medium, String sizeLimit) {
         return volume().withNewEmptyDir()

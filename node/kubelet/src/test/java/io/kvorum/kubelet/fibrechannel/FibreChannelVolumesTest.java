@@ -28,7 +28,7 @@ class FibreChannelVolumesTest {
     private static final String WWID = "3600508b400105e210000900000490000";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final FakeMounts mounts = new FakeMounts();
     private final List<Path> prepared = new CopyOnWriteArrayList<>();
@@ -39,12 +39,12 @@ class FibreChannelVolumesTest {
 
     @BeforeEach
     void aNodeWithAnAdapter() throws IOException {
-        paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
-        scan = Files.createFile(
-                Files.createDirectories(folder.resolve("class/scsi_host/host3")).resolve("scan"));
+        paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
+        scan = Files.createFile(Files.createDirectories(directory.resolve("class/scsi_host/host3"))
+                .resolve("scan"));
     }
 
-    private FibreChannelVolumes volumes(Duration patience) {
+    private FibreChannelVolumes volumes(Duration timeout) {
         Disks disks = new Disks() {
             @Override
             public Path whole(String device) {
@@ -70,8 +70,8 @@ class FibreChannelVolumesTest {
                 return false;
             }
         };
-        DiskLinks links = new DiskLinks(folder.resolve("disk"), folder.resolve("class"));
-        return new FibreChannelVolumes(paths, mounts, links, disks, patience);
+        DiskLinks links = new DiskLinks(directory.resolve("disk"), directory.resolve("class"));
+        return new FibreChannelVolumes(paths, mounts, links, disks, timeout);
     }
 
     private FibreChannelVolumes volumes() {
@@ -79,11 +79,11 @@ class FibreChannelVolumesTest {
     }
 
     private void link(String name, String device) throws IOException {
-        Path file = Files.createDirectories(folder.resolve("dev")).resolve(device);
+        Path file = Files.createDirectories(directory.resolve("dev")).resolve(device);
         if (!Files.exists(file)) {
             Files.createFile(file);
         }
-        Path link = folder.resolve("disk").resolve(name);
+        Path link = directory.resolve("disk").resolve(name);
         Files.createDirectories(link.getParent());
         Files.createSymbolicLink(link, file);
     }

@@ -29,7 +29,7 @@ class LoopDeviceDiskTest {
     private static final String PORT = "50060e801049cfd1";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final LinuxMounts mounts = new LinuxMounts();
     private final List<Path> devices = new ArrayList<>();
@@ -40,22 +40,22 @@ class LoopDeviceDiskTest {
     void aNode() {
         Disks disks = new Disks() {
             @Override
-            public boolean awaitWritten(List<String> devices, Duration patience) {
+            public boolean awaitWritten(List<String> devices, Duration timeout) {
                 return true; // Lab hosts that start meanwhile copy this host's mounts and hold the disk.
             }
         };
-        paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
+        paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
         volumes = new FibreChannelVolumes(
                 paths,
                 mounts,
-                new DiskLinks(folder.resolve("disk"), folder.resolve("class")),
+                new DiskLinks(directory.resolve("disk"), directory.resolve("class")),
                 disks,
                 Duration.ofSeconds(15));
     }
 
     @AfterEach
     void detach() {
-        mounts.below(folder).reversed().forEach(mounts::unmount);
+        mounts.below(directory).reversed().forEach(mounts::unmount);
         devices.forEach(device ->
                 Command.of(DEADLINE, "losetup", "--detach", device.toString()).runOrThrow());
     }
@@ -71,7 +71,7 @@ class LoopDeviceDiskTest {
     }
 
     private Path file(long bytes) throws IOException {
-        Path file = folder.resolve("file");
+        Path file = directory.resolve("file");
         try (var disk = new RandomAccessFile(file.toFile(), "rw")) {
             disk.setLength(bytes);
         }
@@ -89,7 +89,7 @@ class LoopDeviceDiskTest {
     }
 
     private Path link(String adapter, Path device) throws IOException {
-        Path links = Files.createDirectories(folder.resolve("disk/by-path"));
+        Path links = Files.createDirectories(directory.resolve("disk/by-path"));
         return Files.createSymbolicLink(links.resolve("%s-fc-0x%s-lun-1".formatted(adapter, PORT)), device);
     }
 

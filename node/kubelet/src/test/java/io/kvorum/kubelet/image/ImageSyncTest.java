@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ImageSyncTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Set<String> images = new HashSet<>();
     private boolean isDiskFull;
@@ -27,7 +27,7 @@ class ImageSyncTest {
     }
 
     private ImageSync afterRestart() {
-        return new ImageSync(folder.resolve("images-on-disk"), () -> images, () -> {
+        return new ImageSync(directory.resolve("images-on-disk"), () -> images, () -> {
             if (isDiskFull) {
                 throw new IllegalStateException("disk is full");
             }
@@ -80,7 +80,7 @@ class ImageSyncTest {
         images.add("sha256:1");
         assertThat(sync.unsure()).isEmpty();
 
-        Files.createFile(folder.resolve("images-on-disk"));
+        Files.createFile(directory.resolve("images-on-disk"));
         assertThat(sync.unsure()).isEmpty();
     }
 }

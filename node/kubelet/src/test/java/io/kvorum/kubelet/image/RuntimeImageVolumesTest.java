@@ -15,12 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RuntimeImageVolumesTest {
     @Test
-    void aFailureToReleaseAnImageIsReported(@TempDir Path folder) {
-        try (var cri = new CriClient(folder.resolve("none"))) {
+    void aFailureToReleaseAnImageIsReported(@TempDir Path directory) {
+        try (var cri = new CriClient(directory.resolve("none"))) {
             var pulls = new ImagePulls(
                     cri,
                     _ -> false,
-                    new ImagePulls.Access(new FakeClusterObjects(), _ -> List.of(), folder),
+                    new ImagePulls.Access(new FakeClusterObjects(), _ -> List.of(), directory),
                     Duration.ofSeconds(1),
                     InstantSource.system());
             var images = new RuntimeImageVolumes(cri, pulls, new FakeMounts(), Duration.ZERO);

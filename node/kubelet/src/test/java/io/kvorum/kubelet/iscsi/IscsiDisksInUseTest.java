@@ -14,11 +14,12 @@ class IscsiDisksInUseTest {
     private static final String ORDERS = "iqn.2026-12.nas:orders";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aDiskIsInUseUntilEveryPodHasReleasedItsTarget() throws IOException {
-        IscsiDisksInUse disks = new IscsiDisksInUse(new NodePaths(folder, folder, folder, folder, folder));
+        IscsiDisksInUse disks =
+                new IscsiDisksInUse(new NodePaths(directory, directory, directory, directory, directory));
         disks.add("a", disk(1));
         disks.add("a", disk(2));
         disks.add("b", disk(1));

@@ -47,7 +47,7 @@ class IscsiVolumesTest {
         """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final FakeMounts mounts = new FakeMounts();
     private boolean isMounted = true;
@@ -59,8 +59,9 @@ class IscsiVolumesTest {
 
     @BeforeEach
     void aNodeWithOpenIscsi() throws IOException {
-        Path program = folder.resolve("iscsiadm");
-        Files.writeString(program, PROGRAM.replace("FOLDER", folder.toString()).replace("TARGET", IQN));
+        Path program = directory.resolve("iscsiadm");
+        Files.writeString(
+                program, PROGRAM.replace("FOLDER", directory.toString()).replace("TARGET", IQN));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Disks disks = new Disks() {
             @Override
@@ -88,10 +89,10 @@ class IscsiVolumesTest {
         };
         volumes = new IscsiVolumes(
                 new IscsiSessions(
-                        folder.resolve("class"), program, new TargetSettings(List.of(folder.resolve("nodes")))),
+                        directory.resolve("class"), program, new TargetSettings(List.of(directory.resolve("nodes")))),
                 disks,
                 mounts,
-                folder.resolve("records"),
+                directory.resolve("records"),
                 Duration.ofMillis(1));
     }
 
@@ -103,7 +104,7 @@ class IscsiVolumesTest {
     }
 
     private Path mount(ISCSIPersistentVolumeSource source, String pod) throws IOException {
-        Path place = Files.createDirectories(folder.resolve(pod));
+        Path place = Files.createDirectories(directory.resolve(pod));
         Map<String, String> secret = Map.of(
                 "node.session.auth.username", "shop",
                 "node.session.auth.password", "open sesame\n",
@@ -113,7 +114,7 @@ class IscsiVolumesTest {
     }
 
     private String said() throws IOException {
-        return Files.readString(folder.resolve("said"));
+        return Files.readString(directory.resolve("said"));
     }
 
     @Test
@@ -127,7 +128,7 @@ class IscsiVolumesTest {
         isMounted = false;
         volumes.letGo(IQN, List.of(1));
         assertThat(said()).endsWith("-m node -T %1$s --logout\n-m node -T %1$s -o delete\n".formatted(IQN));
-        assertThat(folder.resolve("records")).isEmptyDirectory();
+        assertThat(directory.resolve("records")).isEmptyDirectory();
     }
 
     @Test
@@ -145,7 +146,7 @@ class IscsiVolumesTest {
     @Test
     void aDiskIsWrittenAlsoWhenItsTargetHasAnotherThatAPodNeeds() throws IOException {
         mount(source().build(), "a");
-        Files.createDirectories(folder.resolve("class/iscsi_session/session1/device/target0/0:0:0:2/block/sdy"));
+        Files.createDirectories(directory.resolve("class/iscsi_session/session1/device/target0/0:0:0:2/block/sdy"));
         unmounted = List.of("sdx");
         isHeld = true;
 
@@ -171,7 +172,7 @@ class IscsiVolumesTest {
     @Test
     void aRecordLeftEmptyByAFullDiskClosesNoSession() throws IOException {
         mount(source().build(), "a");
-        Files.createFile(folder.resolve("records/%s.new".formatted(Sha256.hex(IQN))));
+        Files.createFile(directory.resolve("records/%s.new".formatted(Sha256.hex(IQN))));
         isMounted = false;
 
         volumes.letGo(IQN, List.of(1));
@@ -207,7 +208,7 @@ class IscsiVolumesTest {
     }
 
     private void somebodyElseLogsIn(int number, String iqn, String device) throws IOException {
-        Path session = folder.resolve("class/iscsi_session/session" + number);
+        Path session = directory.resolve("class/iscsi_session/session" + number);
         Files.createDirectories(session.resolve("device/target0/0:0:0:1/block").resolve(device));
         Files.writeString(session.resolve("targetname"), iqn);
     }
@@ -250,7 +251,7 @@ class IscsiVolumesTest {
         assertThat(said())
                 .contains("-n iface.initiatorname -v iqn.2026-12.node:till\n")
                 .doesNotContain("node.session.auth", "sesame");
-        Path settings = folder.resolve("nodes/%s/192.0.2.7,3260".formatted(IQN));
+        Path settings = directory.resolve("nodes/%s/192.0.2.7,3260".formatted(IQN));
         assertThat(settings).hasContent("""
                 node.conn[0].port = 3260
                 node.session.auth.authmethod = CHAP
@@ -278,7 +279,9 @@ class IscsiVolumesTest {
                 "a");
 
         assertThat(said()).contains("-p [fd00::7]:3260 ", "-p [fd00::8]:3260 ", "-p [::9]:3261 ");
-        assertThat(folder.resolve("nodes/%s/::9,3261".formatted(IQN))).content().contains("= CHAP");
+        assertThat(directory.resolve("nodes/%s/::9,3261".formatted(IQN)))
+                .content()
+                .contains("= CHAP");
     }
 
     @Test

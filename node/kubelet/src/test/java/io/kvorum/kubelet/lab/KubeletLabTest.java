@@ -47,11 +47,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the kubelet with a real containerd on a lab host and a fake API server in this process. */
 class KubeletLabTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int API_PORT = 18080;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static LabHost host;
     private static PlainHttpServer door;
@@ -60,7 +60,7 @@ class KubeletLabTest {
 
     @BeforeAll
     static void bringUp() throws Exception {
-        LabHost lab = new LabHost(folder);
+        LabHost lab = new LabHost(directory);
         String obstacle = lab.obstacle();
         assumeTrue(obstacle.isEmpty(), "no lab here: " + obstacle);
         host = lab;
@@ -508,7 +508,7 @@ class KubeletLabTest {
     }
 
     private static void await(String what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(what + " did not come about; the agent says:\n" + host.agentLog());

@@ -20,11 +20,11 @@ final class LabHost implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private final Path root;
-    private final Path folder;
+    private final Path directory;
 
-    LabHost(Path folder) {
+    LabHost(Path directory) {
         this.root = repository();
-        this.folder = folder;
+        this.directory = directory;
     }
 
     private static Path repository() {
@@ -51,9 +51,9 @@ final class LabHost implements AutoCloseable {
         lab("up", "1").runOrThrow();
         Path images = Path.of(lab("path", "h1", "/var/lib/rancher").runOrThrow().strip(), "k3s/agent/images");
         Files.createDirectories(images);
-        Path source = folder.resolve("pause.c");
+        Path source = directory.resolve("pause.c");
         Files.writeString(source, "#include <unistd.h>\nint main(void) { for (;;) pause(); }\n");
-        Path pause = folder.resolve("pause");
+        Path pause = directory.resolve("pause");
         run("gcc", "-Os", "-static", "-s", "-o", pause.toString(), source.toString());
         image(
                 "--name",
@@ -103,7 +103,7 @@ final class LabHost implements AutoCloseable {
     }
 
     Path keys() {
-        return folder.resolve("keys.p12");
+        return directory.resolve("keys.p12");
     }
 
     private void image(String... words) {
@@ -159,7 +159,7 @@ final class LabHost implements AutoCloseable {
                 "env",
                 "LAB_NAME=kub",
                 "LAB_SUBNET=" + SUBNET,
-                "LAB_DIR=" + folder.resolve("lab"),
+                "LAB_DIR=" + directory.resolve("lab"),
                 root.resolve("tests/lab/lab").toString()));
         command.addAll(List.of(words));
         return new Command(command, "", DEADLINE);

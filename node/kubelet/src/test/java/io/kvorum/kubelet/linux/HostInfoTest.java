@@ -20,13 +20,13 @@ class HostInfoTest {
     }
 
     @Test
-    void aDirectoryHasADiskUnlessItIsMissing(@TempDir Path folder) throws IOException {
+    void aDirectoryHasADiskUnlessItIsMissing(@TempDir Path directory) throws IOException {
         var machine = new HostInfo();
 
-        assertThat(machine.diskBytes(folder))
-                .isEqualTo(Files.getFileStore(folder).getTotalSpace())
-                .isGreaterThan(machine.diskAvailableBytes(folder));
-        assertThat(machine.diskBytes(folder.resolve("missing"))).isZero();
-        assertThat(machine.diskAvailableBytes(folder.resolve("missing"))).isZero();
+        assertThat(machine.diskBytes(directory))
+                .isEqualTo(Files.getFileStore(directory).getTotalSpace())
+                .isGreaterThan(machine.diskAvailableBytes(directory));
+        assertThat(machine.diskBytes(directory.resolve("missing"))).isZero();
+        assertThat(machine.diskAvailableBytes(directory.resolve("missing"))).isZero();
     }
 }

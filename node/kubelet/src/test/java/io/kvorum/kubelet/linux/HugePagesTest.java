@@ -10,17 +10,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HugePagesTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void preallocatedPagesAreReportedBySize() throws IOException {
         setAside("hugepages-2048kB", 512);
         setAside("hugepages-1048576kB", 0);
 
-        assertThat(HugePages.kibibytes(folder))
+        assertThat(HugePages.kibibytes(directory))
                 .containsEntry("hugepages-2Mi", 1L << 20)
                 .containsEntry("hugepages-1Gi", 0L);
-        assertThat(HugePages.kibibytes(folder.resolve("missing"))).isEmpty();
+        assertThat(HugePages.kibibytes(directory.resolve("missing"))).isEmpty();
     }
 
     @Test
@@ -32,6 +32,6 @@ class HugePagesTest {
     }
 
     private void setAside(String size, int pages) throws IOException {
-        Files.writeString(Files.createDirectories(folder.resolve(size)).resolve("nr_hugepages"), pages + "\n");
+        Files.writeString(Files.createDirectories(directory.resolve(size)).resolve("nr_hugepages"), pages + "\n");
     }
 }

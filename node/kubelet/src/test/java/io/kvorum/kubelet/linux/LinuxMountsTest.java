@@ -10,13 +10,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LinuxMountsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aMountIsFoundThroughALinkAboveIt() throws IOException {
-        Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("/"));
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("/"));
 
         assertThat(new LinuxMounts().isMounted(link.resolve("proc"))).isTrue();
-        assertThat(new LinuxMounts().isMounted(folder)).isFalse();
+        assertThat(new LinuxMounts().isMounted(directory)).isFalse();
     }
 }

@@ -15,7 +15,7 @@ class MountTableTest {
             """;
 
     @Test
-    void mountsBelowAFolderAreFoundOuterOnesFirstAndStackedOnesTwice() {
+    void mountsBelowADirectoryAreFoundOuterOnesFirstAndStackedOnesTwice() {
         Path volume = Path.of("/pods/1/volumes/a b");
 
         assertThat(MountTable.below(TABLE, Path.of("/pods/1"))).containsExactly(volume, volume, volume.resolve("deep"));

@@ -13,18 +13,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PinnedFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aDirectoryStaysPinnedWhenItsNameIsRedirected() throws IOException {
-        Path first = Files.createDirectory(folder.resolve("first"));
+        Path first = Files.createDirectory(directory.resolve("first"));
         Files.writeString(first.resolve("a"), "right");
-        Files.createDirectory(folder.resolve("other"));
+        Files.createDirectory(directory.resolve("other"));
 
-        try (PinnedFile top = PinnedFile.of(folder);
+        try (PinnedFile top = PinnedFile.of(directory);
                 PinnedFile held = top.child(Path.of("first"))) {
-            Files.move(first, folder.resolve("moved"));
-            Files.createSymbolicLink(first, folder.resolve("other"));
+            Files.move(first, directory.resolve("moved"));
+            Files.createSymbolicLink(first, directory.resolve("other"));
 
             assertThat(held.path().resolve("a")).hasContent("right");
         }
@@ -32,30 +32,30 @@ class PinnedFileTest {
 
     @Test
     void aLinkIsHeldItselfAndNotWhatItNames() throws IOException {
-        Files.createSymbolicLink(folder.resolve("link"), folder);
+        Files.createSymbolicLink(directory.resolve("link"), directory);
 
-        try (PinnedFile top = PinnedFile.of(folder);
+        try (PinnedFile top = PinnedFile.of(directory);
                 PinnedFile link = top.child(Path.of("link"))) {
             assertThat(link.isLink()).isTrue();
-            assertThat(link.isFolder()).isFalse();
-            assertThat(top.isFolder()).isTrue();
+            assertThat(link.isDirectory()).isFalse();
+            assertThat(top.isDirectory()).isTrue();
         }
     }
 
     @Test
     void aNameMayHaveAnyLetters() throws IOException {
-        Path name = Path.of(URI.create(folder.toUri() + "K%C3%A4se%20+%20100%25"));
+        Path name = Path.of(URI.create(directory.toUri() + "K%C3%A4se%20+%20100%25"));
         Files.createDirectory(name);
 
-        try (PinnedFile top = PinnedFile.of(folder);
+        try (PinnedFile top = PinnedFile.of(directory);
                 PinnedFile held = top.child(name.getFileName())) {
-            assertThat(held.isFolder()).isTrue();
+            assertThat(held.isDirectory()).isTrue();
         }
     }
 
     @Test
     void whatIsNotThereCannotBeHeld() throws IOException {
-        try (PinnedFile top = PinnedFile.of(folder)) {
+        try (PinnedFile top = PinnedFile.of(directory)) {
             assertThatThrownBy(() -> top.child(Path.of("none"))).isInstanceOf(NoSuchFileException.class);
         }
     }

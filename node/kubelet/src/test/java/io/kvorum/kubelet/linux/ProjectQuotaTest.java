@@ -26,7 +26,7 @@ class ProjectQuotaTest {
     private static final long DISK = 400L * MEGABYTE;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path disk = Path.of("");
 
@@ -38,7 +38,7 @@ class ProjectQuotaTest {
     }
 
     private void mount(String type) throws Exception {
-        Path image = folder.resolve(type);
+        Path image = directory.resolve(type);
         try (var file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(DISK);
         }
@@ -46,7 +46,7 @@ class ProjectQuotaTest {
                 ? List.of("mkfs.ext4", "-q", "-O", "quota,project", "-E", "quotatype=prjquota", image.toString())
                 : List.of("mkfs.xfs", "-q", image.toString());
         assumeTrue(run(make.toArray(String[]::new)).isEmpty(), make.getFirst() + " is missing or fails");
-        Path place = Files.createDirectory(folder.resolve("disk"));
+        Path place = Files.createDirectory(directory.resolve("disk"));
         String said = run("mount", "-o", "loop,prjquota", image.toString(), place.toString());
         assumeTrue(said.isEmpty(), "this kernel mounts no disk with project quotas: " + said);
         disk = place;
@@ -113,7 +113,7 @@ class ProjectQuotaTest {
 
     @Test
     void whereTheFileSystemKeepsNoLimitsNothingIsPromised() throws IOException {
-        Path volume = Files.createDirectory(folder.resolve("pvc-1"));
+        Path volume = Files.createDirectory(directory.resolve("pvc-1"));
 
         assertThat(ProjectQuota.limit(volume, MEGABYTE)).isFalse();
         ProjectQuota.release(volume);
@@ -124,9 +124,9 @@ class ProjectQuotaTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void anUnresponsiveFileSystemBlocksNoOther() throws Exception {
-        Path silent = folder.resolve("pvc-1");
+        Path silent = directory.resolve("pvc-1");
         assumeTrue(run("mkfifo", silent.toString()).isEmpty(), "there is no mkfifo");
-        Path other = Files.createDirectory(folder.resolve("pvc-2"));
+        Path other = Files.createDirectory(directory.resolve("pvc-2"));
         Thread asker = Thread.ofPlatform().daemon().start(new FutureTask<>(() -> ProjectQuota.limit(silent, MEGABYTE)));
         while (Arrays.stream(asker.getStackTrace())
                 .noneMatch(call -> call.getClassName().equals(FileDescriptors.class.getName()))) {

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 class ApiErrorMessageTest {
     @Test
     void aRejectionIsReportedWithTheServersMessage() {
-        var refused = new KubernetesClientException(new StatusBuilder()
+        var rejected = new KubernetesClientException(new StatusBuilder()
                 .withCode(503)
                 .withMessage("no quorum of members since 12:00")
                 .build());
 
-        assertThat(ApiErrorMessage.of(refused)).isEqualTo("no quorum of members since 12:00");
+        assertThat(ApiErrorMessage.of(rejected)).isEqualTo("no quorum of members since 12:00");
     }
 
     @Test

@@ -16,7 +16,7 @@ class OnDemandSocketTest {
     private static final String SERVICE = "shop.example.Greeter";
 
     @Test
-    void acceptingContinuesAfterAFailure(@TempDir Path folder) {
+    void acceptingContinuesAfterAFailure(@TempDir Path directory) {
         AtomicInteger failuresLeft = new AtomicInteger(2);
         OnDemandSocket.Acceptance withoutDescriptors = door -> {
             if (failuresLeft.getAndDecrement() > 0) {
@@ -24,8 +24,8 @@ class OnDemandSocketTest {
             }
             return door.accept();
         };
-        Path behind = folder.resolve("behind.sock");
-        Path front = folder.resolve("front.sock");
+        Path behind = directory.resolve("behind.sock");
+        Path front = directory.resolve("front.sock");
         try (var _ = new PluginServer(behind, SERVICE, Map.of("Greet", _ -> WireMessage.EMPTY.with(1, "hello")));
                 var _ = new OnDemandSocket(front, () -> behind, withoutDescriptors)) {
             WireMessage answer = new PluginSocket(front, "greeter")

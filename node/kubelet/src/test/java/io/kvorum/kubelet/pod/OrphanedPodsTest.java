@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OrphanedPodsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aPodDirectoryStaysUntilItsDevicesAreUnprepared() throws IOException {
-        NodePaths paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
+        NodePaths paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
         FakeClusterObjects objects = new FakeClusterObjects();
         FakeMounts mounts = new FakeMounts();
         DraDrivers drivers = new DraDrivers();
@@ -45,7 +45,7 @@ class OrphanedPodsTest {
                                 new FakeImageVolumes(mounts)),
                         mounts,
                         InstantSource.system()),
-                new CgroupFixture(folder.resolve("cgroup"), CgroupDriver.CGROUPFS).pods(IsolationSettings.DEFAULT));
+                new CgroupFixture(directory.resolve("cgroup"), CgroupDriver.CGROUPFS).pods(IsolationSettings.DEFAULT));
         Path pod = Files.createDirectories(paths.pod("a"));
         Files.writeString(pod.resolve("resource-claims.json"), """
                 [{"namespace": "default", "name": "card", "uid": "1", "drivers": ["%s"]}]
@@ -54,8 +54,8 @@ class OrphanedPodsTest {
         assertThatThrownBy(() -> leftovers.remove("a")).hasMessageContaining(FakeDraDriver.NAME + " is not registered");
         assertThat(pod).exists();
 
-        try (FakeDraDriver _ = new FakeDraDriver(folder.resolve("dra.sock"), folder.resolve("cdi"))) {
-            drivers.add(FakeDraDriver.NAME, folder.resolve("dra.sock"), List.of("v1.DRAPlugin"));
+        try (FakeDraDriver _ = new FakeDraDriver(directory.resolve("dra.sock"), directory.resolve("cdi"))) {
+            drivers.add(FakeDraDriver.NAME, directory.resolve("dra.sock"), List.of("v1.DRAPlugin"));
             leftovers.remove("a");
         }
         assertThat(pod).doesNotExist();

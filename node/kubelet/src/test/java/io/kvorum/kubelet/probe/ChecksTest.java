@@ -35,8 +35,8 @@ class ChecksTest {
     private CriClient cri;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException {
-        cri = new CriClient(folder.resolve("none"));
+    void start(@TempDir Path directory) throws IOException {
+        cri = new CriClient(directory.resolve("none"));
         server = HttpServer.create(new InetSocketAddress(ADDRESS, 0), 0);
         server.createContext("/ready", exchange -> {
             asked.set(exchange.getRequestHeaders());

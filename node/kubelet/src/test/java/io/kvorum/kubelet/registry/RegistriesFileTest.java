@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistriesFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aBadEndpointIsReportedWithFileLineAndKeyAndTheOthersApply() throws IOException {
@@ -30,7 +30,7 @@ class RegistriesFileTest {
         assertThat(read.registries().mirrors())
                 .containsEntry("docker.io", List.of(URI.create("http://192.0.2.10:5000")));
         assertThat(read.complaints())
-                .containsExactly(folder.resolve("registries.yaml")
+                .containsExactly(directory.resolve("registries.yaml")
                         + " line 3: mirrors.docker.io.endpoint \"not a url\" is ignored: an endpoint must be a URL such as"
                         + " https://registry.local:5000");
     }
@@ -151,7 +151,7 @@ class RegistriesFileTest {
         assertThat(read(yaml).complaints())
                 .singleElement()
                 .asString()
-                .startsWith(folder.resolve("registries.yaml") + " ")
+                .startsWith(directory.resolve("registries.yaml") + " ")
                 .contains("line 1");
     }
 
@@ -172,6 +172,6 @@ class RegistriesFileTest {
     }
 
     private RegistriesFile.Reading read(String yaml) throws IOException {
-        return RegistriesFile.read(Files.writeString(folder.resolve("registries.yaml"), yaml));
+        return RegistriesFile.read(Files.writeString(directory.resolve("registries.yaml"), yaml));
     }
 }

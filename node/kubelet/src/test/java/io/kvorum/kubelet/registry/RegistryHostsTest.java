@@ -11,15 +11,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RegistryHostsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path file;
     private Path hosts;
 
     @BeforeEach
     void name() {
-        file = folder.resolve("registries.yaml");
-        hosts = folder.resolve("certs.d");
+        file = directory.resolve("registries.yaml");
+        hosts = directory.resolve("certs.d");
     }
 
     @Test

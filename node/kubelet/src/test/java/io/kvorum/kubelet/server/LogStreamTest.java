@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogStreamTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path log;
 
     @BeforeEach
     void writeLog() throws IOException {
-        log = folder.resolve("0.log");
+        log = directory.resolve("0.log");
         Files.writeString(log, """
                 2026-01-01T00:00:01.5Z stdout F one
                 2026-01-01T00:00:02Z stdout P tw

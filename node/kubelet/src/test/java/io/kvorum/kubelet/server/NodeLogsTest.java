@@ -10,15 +10,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NodeLogsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void onlyFilesUnderTheLogDirectoryAreServed() throws IOException {
-        Path root = Files.createDirectories(folder.resolve("log/pods")).getParent();
+        Path root = Files.createDirectories(directory.resolve("log/pods")).getParent();
         Path log = Files.writeString(root.resolve("syslog"), "x");
-        Files.writeString(folder.resolve("secret"), "x");
+        Files.writeString(directory.resolve("secret"), "x");
         Files.createSymbolicLink(root.resolve("inside"), log);
-        Files.createSymbolicLink(root.resolve("outside"), folder.resolve("secret"));
+        Files.createSymbolicLink(root.resolve("outside"), directory.resolve("secret"));
         NodeLogs logs = new NodeLogs(root);
 
         assertThat(logs.find("syslog")).isPresent();

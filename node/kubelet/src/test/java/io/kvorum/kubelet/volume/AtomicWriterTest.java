@@ -26,7 +26,7 @@ class AtomicWriterTest {
     private Path foreign;
 
     @BeforeEach
-    void aVolumeAndSomebodyElsesFolder() throws IOException {
+    void aVolumeAndSomebodyElsesDirectory() throws IOException {
         volume = temporary.resolve("volume");
         foreign = Files.createDirectory(temporary.resolve("foreign"));
         Files.writeString(foreign.resolve("a"), "precious");
@@ -45,7 +45,7 @@ class AtomicWriterTest {
     }
 
     @Test
-    void aRefreshLeavesAFolderAloneThatTheDataLinkWasTurnedTo() throws IOException {
+    void aRefreshLeavesADirectoryAloneThatTheDataLinkWasTurnedTo() throws IOException {
         point("..data", foreign);
 
         write(Map.of("a", "2"), NOW.plusSeconds(30));

@@ -29,14 +29,14 @@ class ClaimedVolumesTest {
             volume().withNewPersistentVolumeClaim("orders", null).build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private VolumeFixture node;
     private Path data;
 
     @BeforeEach
     void aNodeAndALocalVolume() {
-        node = new VolumeFixture(folder);
+        node = new VolumeFixture(directory);
         node.objects.nodes.put(
                 "h2",
                 new NodeBuilder()
@@ -45,7 +45,7 @@ class ClaimedVolumesTest {
                         .addToLabels("kubernetes.io/hostname", "h2")
                         .endMetadata()
                         .build());
-        data = folder.resolve("data");
+        data = directory.resolve("data");
         bind(local());
     }
 
@@ -105,10 +105,10 @@ class ClaimedVolumesTest {
     void aClaimsDirectoryIsKnownWhileAPodUsesIt() throws IOException {
         Files.createDirectory(data);
         node.begin(CLAIMED);
-        assertThat(node.volumes.claimFolders().all()).isEqualTo(Map.of(new ObjectKey("shop", "orders"), data));
+        assertThat(node.volumes.claimDirectories().all()).isEqualTo(Map.of(new ObjectKey("shop", "orders"), data));
 
         node.volumes.letGo(VolumeFixture.UID);
-        assertThat(node.volumes.claimFolders().all()).isEmpty();
+        assertThat(node.volumes.claimDirectories().all()).isEmpty();
     }
 
     @Test
@@ -308,7 +308,7 @@ class ClaimedVolumesTest {
     }
 
     private Pod grouped(String policy) throws IOException {
-        int group = (int) Files.getAttribute(folder, "unix:gid");
+        int group = (int) Files.getAttribute(directory, "unix:gid");
         return pod(CLAIMED)
                 .editSpec()
                 .withNewSecurityContext()

@@ -21,13 +21,13 @@ class EmptyDirsTest {
     private static final long MIB = 1L << 20;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private VolumeFixture node;
 
     @BeforeEach
     void aNode() {
-        node = new VolumeFixture(folder);
+        node = new VolumeFixture(directory);
     }
 
     private static Volume inMemory(String sizeLimit) {

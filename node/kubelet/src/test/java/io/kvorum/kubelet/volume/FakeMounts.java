@@ -51,10 +51,10 @@ public final class FakeMounts implements Mounts {
     }
 
     @Override
-    public List<Path> below(Path folder) {
+    public List<Path> below(Path directory) {
         return Stream.of(tmpfs, binds, shares)
                 .flatMap(each -> each.keySet().stream())
-                .filter(target -> target.startsWith(folder))
+                .filter(target -> target.startsWith(directory))
                 .toList();
     }
 

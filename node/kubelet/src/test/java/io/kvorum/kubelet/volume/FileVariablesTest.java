@@ -32,15 +32,15 @@ class FileVariablesTest {
             .build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Optional<String> value(String volume, String path, String key, boolean isOptional) {
-        PreparedVolume place = new PreparedVolume(folder, false);
+        PreparedVolume place = new PreparedVolume(directory, false);
         return new FileVariables(POD, Map.of("shared", place, "host", place))
                 .of(new FileKeySelector(key, isOptional, path, volume));
     }
 
-    private void assertRefused(String volume, String path, String key, String why) {
+    private void assertRejected(String volume, String path, String key, String why) {
         assertThatThrownBy(() -> value(volume, path, key, false))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining(why);
@@ -48,8 +48,8 @@ class FileVariablesTest {
 
     @Test
     void aVariableHasTheValueThatTheFileGivesIt() throws IOException {
-        Files.createDirectory(folder.resolve("conf"));
-        Files.writeString(folder.resolve("conf/env"), """
+        Files.createDirectory(directory.resolve("conf"));
+        Files.writeString(directory.resolve("conf/env"), """
                 # of the shop
                 TILL = '7'
 
@@ -61,14 +61,14 @@ class FileVariablesTest {
         assertThat(value("shared", "conf/env", "GREETING", false)).contains("good\n# morning $NAME");
         assertThat(value("shared", "conf/env", "OTHER", true)).isEmpty();
         assertThat(value("shared", "missing", "TILL", true)).isEmpty();
-        assertRefused("shared", "conf/env", "OTHER", "couldn't find key OTHER");
-        assertRefused("shared", "missing", "TILL", "not found");
+        assertRejected("shared", "conf/env", "OTHER", "couldn't find key OTHER");
+        assertRejected("shared", "missing", "TILL", "not found");
     }
 
     @Test
     void aLineOfAnotherFormIsNamedWithoutItsText() throws IOException {
         for (String line : new String[] {"A=secret", "A=\"secret\"", "A='secret''er'", "A='secret'$B", "A='secret"}) {
-            Files.writeString(folder.resolve("env"), "B='1'\n" + line + "\n");
+            Files.writeString(directory.resolve("env"), "B='1'\n" + line + "\n");
 
             assertThatThrownBy(() -> value("shared", "env", "B", false))
                     .isInstanceOf(SetupFailed.class)
@@ -79,12 +79,12 @@ class FileVariablesTest {
 
     @Test
     void noHostFileIsRead() throws IOException {
-        Files.writeString(folder.resolve("env"), "A='1'\n");
-        Files.createSymbolicLink(folder.resolve("link"), folder.resolve("env"));
+        Files.writeString(directory.resolve("env"), "A='1'\n");
+        Files.createSymbolicLink(directory.resolve("link"), directory.resolve("env"));
 
-        assertRefused("host", "env", "A", "emptyDir");
-        assertRefused("shared", "link", "A", "link");
-        assertRefused("shared", "../" + folder.getFileName() + "/env", "A", "leave the volume");
-        assertRefused("shared", ".", "A", "not a regular file");
+        assertRejected("host", "env", "A", "emptyDir");
+        assertRejected("shared", "link", "A", "link");
+        assertRejected("shared", "../" + directory.getFileName() + "/env", "A", "leave the volume");
+        assertRejected("shared", ".", "A", "not a regular file");
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GroupOwnershipTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static int mode(Path path) throws IOException {
         return (int) Files.getAttribute(path, "unix:mode") & 07777;
@@ -18,9 +18,9 @@ class GroupOwnershipTest {
 
     @Test
     void theGroupMayWriteAllOfAVolumeAndNothingThatALinkNames() throws IOException {
-        Path foreign = Files.writeString(folder.resolve("foreign"), "precious");
+        Path foreign = Files.writeString(directory.resolve("foreign"), "precious");
         Files.setAttribute(foreign, "unix:mode", 0600);
-        Path volume = Files.createDirectory(folder.resolve("volume"));
+        Path volume = Files.createDirectory(directory.resolve("volume"));
         Path file =
                 Files.writeString(Files.createDirectory(volume.resolve("deep")).resolve("a"), "1");
         Files.setAttribute(file, "unix:mode", 0600);

@@ -16,13 +16,13 @@ class LocalPathDirectoriesTest {
     private static final String NAME = "pvc-1_default_data";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aVolumeIsOpenToWhateverUserAContainerRunsAsAndKeepsItsData() throws IOException {
-        String storage = folder.resolve("storage").toString();
+        String storage = directory.resolve("storage").toString();
         LocalPathDirectories.make(LocalPathDirectory.of(storage, NAME), 0);
-        Path volume = folder.resolve("storage").resolve(NAME);
+        Path volume = directory.resolve("storage").resolve(NAME);
         assertThat(Files.getPosixFilePermissions(volume)).isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.writeString(volume.resolve("file"), "kept");
 
@@ -32,26 +32,26 @@ class LocalPathDirectoriesTest {
         LocalPathDirectories.remove(LocalPathDirectory.of(storage, NAME));
         LocalPathDirectories.remove(LocalPathDirectory.of(storage, NAME));
         assertThat(volume).doesNotExist();
-        assertThat(folder.resolve("storage")).exists();
+        assertThat(directory.resolve("storage")).exists();
     }
 
     @Test
     void aHalfCreatedDirectoryIsMadeWritableAndOneWithDataIsUnchanged() throws IOException {
-        Path volume = Files.createDirectory(folder.resolve(NAME));
+        Path volume = Files.createDirectory(directory.resolve(NAME));
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        LocalPathDirectories.make(LocalPathDirectory.of(folder.toString(), NAME), 0);
+        LocalPathDirectories.make(LocalPathDirectory.of(directory.toString(), NAME), 0);
         assertThat(Files.getPosixFilePermissions(volume)).isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
 
         Files.writeString(volume.resolve("orders.db"), "1");
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwx------"));
-        LocalPathDirectories.make(LocalPathDirectory.of(folder.toString(), NAME), 0);
+        LocalPathDirectories.make(LocalPathDirectory.of(directory.toString(), NAME), 0);
         assertThat(Files.getPosixFilePermissions(volume)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test
     void aVolumeOnAShareWaitsUntilTheShareIsMounted() throws IOException {
-        Path share = folder.resolve("share");
+        Path share = directory.resolve("share");
         assertThatThrownBy(() -> LocalPathDirectories.makeOnShare(LocalPathDirectory.of(share.toString(), NAME)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("mount the share");
@@ -87,13 +87,13 @@ class LocalPathDirectoriesTest {
 
     @Test
     void aVolumeMayBeNamedAfterItsClaim() throws IOException {
-        LocalPathDirectory place = LocalPathDirectory.below(folder.toString(), "shop/db");
+        LocalPathDirectory place = LocalPathDirectory.below(directory.toString(), "shop/db");
         LocalPathDirectories.make(place, 0);
-        assertThat(Files.getPosixFilePermissions(folder.resolve("shop/db")))
+        assertThat(Files.getPosixFilePermissions(directory.resolve("shop/db")))
                 .isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
 
         LocalPathDirectories.remove(place);
-        assertThat(folder.resolve("shop/db")).doesNotExist();
+        assertThat(directory.resolve("shop/db")).doesNotExist();
     }
 
     @ParameterizedTest
@@ -104,11 +104,11 @@ class LocalPathDirectoriesTest {
 
     @Test
     void aLinkCreatedByAContainerIsNeverFollowed() throws IOException {
-        Path kept = Files.createDirectories(folder.resolve("kept/data"));
-        Files.createDirectories(folder.resolve("volumes/shop"));
-        Files.createSymbolicLink(folder.resolve("volumes/shop/db"), folder.resolve("kept"));
+        Path kept = Files.createDirectories(directory.resolve("kept/data"));
+        Files.createDirectories(directory.resolve("volumes/shop"));
+        Files.createSymbolicLink(directory.resolve("volumes/shop/db"), directory.resolve("kept"));
         LocalPathDirectory place =
-                LocalPathDirectory.below(folder.resolve("volumes").toString(), "shop/db/data");
+                LocalPathDirectory.below(directory.resolve("volumes").toString(), "shop/db/data");
 
         assertThatThrownBy(() -> LocalPathDirectories.make(place, 0)).hasMessageContaining("is a symbolic link");
         assertThatThrownBy(() -> LocalPathDirectories.remove(place)).hasMessageContaining("is a symbolic link");
@@ -117,11 +117,11 @@ class LocalPathDirectoriesTest {
 
     @Test
     void rootIsClosedToOtherUsers() throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        LocalPathDirectories.make(LocalPathDirectory.of(folder.toString(), NAME), 0);
+        LocalPathDirectories.make(LocalPathDirectory.of(directory.toString(), NAME), 0);
 
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                 .isEqualTo("rwx------");
     }
 }

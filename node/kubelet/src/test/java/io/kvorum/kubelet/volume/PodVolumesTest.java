@@ -25,13 +25,13 @@ class PodVolumesTest {
             volume().withNewConfigMap().withName("settings").endConfigMap().build();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private VolumeFixture node;
 
     @BeforeEach
     void aNode() {
-        node = new VolumeFixture(folder);
+        node = new VolumeFixture(directory);
     }
 
     @Test
@@ -144,7 +144,7 @@ class PodVolumesTest {
 
         node.volumes.tearDown(VolumeFixture.UID);
 
-        assertThat(node.mounts.below(folder)).isEmpty();
+        assertThat(node.mounts.below(directory)).isEmpty();
         assertThat(node.paths.pods()).isEmptyDirectory();
     }
 
@@ -226,7 +226,7 @@ class PodVolumesTest {
 
     @Test
     void theTypeOfAHostPathIsCheckedOnlyAtTheStart() throws IOException {
-        Path file = Files.createFile(folder.resolve("file"));
+        Path file = Files.createFile(directory.resolve("file"));
         assertThatThrownBy(() -> node.begin(volume().withNewHostPath(file.toString(), "DirectoryOrCreate")
                         .build()))
                 .hasMessageEndingWith("is not a directory");
@@ -245,7 +245,7 @@ class PodVolumesTest {
 
         node.volumes.deleteContents(VolumeFixture.UID);
 
-        assertThat(node.mounts.below(folder)).isEmpty();
+        assertThat(node.mounts.below(directory)).isEmpty();
         assertThat(secret).doesNotExist();
         assertThat(scratch).doesNotExist();
     }

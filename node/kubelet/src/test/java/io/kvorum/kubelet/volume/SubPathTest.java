@@ -12,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SubPathTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path volume;
 
     @BeforeEach
-    void aVolumeBesideAFolderOfTheMachine() throws IOException {
-        volume = Files.createDirectory(folder.resolve("volume"));
-        Files.createDirectory(folder.resolve("foreign"));
+    void aVolumeBesideADirectoryOfTheMachine() throws IOException {
+        volume = Files.createDirectory(directory.resolve("volume"));
+        Files.createDirectory(directory.resolve("foreign"));
     }
 
     private Path real(String text) throws IOException {
@@ -31,11 +31,11 @@ class SubPathTest {
     @Test
     void aLinkOutOfTheVolumeIsNotFollowed() throws IOException {
         Files.createSymbolicLink(volume.resolve("up"), Path.of("../foreign"));
-        Files.createSymbolicLink(volume.resolve("absolute"), folder.resolve("foreign"));
+        Files.createSymbolicLink(volume.resolve("absolute"), directory.resolve("foreign"));
 
         assertThatThrownBy(() -> real("up")).hasMessageContaining("points outside its volume");
         assertThatThrownBy(() -> real("absolute/x")).hasMessageContaining("points outside its volume");
-        assertThat(folder.resolve("foreign")).isEmptyDirectory();
+        assertThat(directory.resolve("foreign")).isEmptyDirectory();
     }
 
     @Test
@@ -78,7 +78,7 @@ class SubPathTest {
     void whatWasFoundIsMountedThoughItsNameIsTurnedElsewhere() throws IOException {
         try (SubPath found = SubPath.find(volume, "data")) {
             Files.move(volume.resolve("data"), volume.resolve("moved"));
-            Files.createSymbolicLink(volume.resolve("data"), folder.resolve("foreign"));
+            Files.createSymbolicLink(volume.resolve("data"), directory.resolve("foreign"));
 
             assertThat(found.file().path().toRealPath())
                     .isEqualTo(volume.toRealPath().resolve("moved"));

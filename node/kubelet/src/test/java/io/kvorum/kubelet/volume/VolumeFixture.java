@@ -32,8 +32,8 @@ public final class VolumeFixture {
     final NodePaths paths;
     final PodVolumes volumes;
 
-    VolumeFixture(Path folder) {
-        paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
+    VolumeFixture(Path directory) {
+        paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
         CsiMounter ofDrivers = new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ofMillis(1));
         volumes = new PodVolumes(
                 paths, objects, new PodVolumes.Sources(ofDrivers, images), mounts, InstantSource.system());

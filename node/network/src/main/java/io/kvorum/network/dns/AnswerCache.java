@@ -19,7 +19,7 @@ import org.xbill.DNS.Type;
 
 /** An LRU cache that keeps upstream responses for at most 30 seconds. Thread-safe. */
 final class AnswerCache {
-    private static final int MOST_ANSWERS = 1024;
+    private static final int MAX_ANSWERS = 1024;
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
     /** A cache key. Names are case-insensitive; {@code secure} is the DO bit and {@code unchecked} the CD bit. */
@@ -41,7 +41,7 @@ final class AnswerCache {
     private final Map<Question, Kept> answers = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.@Nullable Entry<Question, Kept> eldest) {
-            return size() > MOST_ANSWERS;
+            return size() > MAX_ANSWERS;
         }
     };
 

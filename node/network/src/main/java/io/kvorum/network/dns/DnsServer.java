@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 final class DnsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
     /** Further UDP queries are dropped, as with a full socket buffer, and clients retry. */
-    private static final int MOST_QUESTIONS = 2048;
+    private static final int MAX_QUESTIONS = 2048;
 
     /** Further connections are closed immediately. */
-    private static final int MOST_CONNECTIONS = 256;
+    private static final int MAX_CONNECTIONS = 256;
 
     private static final int IDLE_MILLIS = 10_000;
     private static final int LARGEST_QUESTION = 4096;
@@ -36,8 +36,8 @@ final class DnsServer implements AutoCloseable {
     private final ServerSocket connections;
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("dns-", 0).factory());
-    private final Semaphore questionRoom = new Semaphore(MOST_QUESTIONS);
-    private final Semaphore connectionRoom = new Semaphore(MOST_CONNECTIONS);
+    private final Semaphore questionRoom = new Semaphore(MAX_QUESTIONS);
+    private final Semaphore connectionRoom = new Semaphore(MAX_CONNECTIONS);
 
     private DnsServer(Responder responder, DatagramSocket datagrams, ServerSocket connections) {
         this.responder = responder;
@@ -68,7 +68,7 @@ final class DnsServer implements AutoCloseable {
     private void begin() {
         try {
             datagrams.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             LOG.atDebug().log("failed to set the DNS socket's receive buffer size");
         }
         threads.execute(this::receive);

@@ -24,7 +24,7 @@ import org.xbill.DNS.Rcode;
 final class Forwarder {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
     /** Further concurrent queries fail, so that a dead upstream server cannot accumulate threads. */
-    private static final int MOST_AT_ONCE = 256;
+    private static final int MAX_AT_ONCE = 256;
 
     /** The time for which an unresponsive server is tried last. */
     private static final Duration SULK = Duration.ofSeconds(10);
@@ -34,7 +34,7 @@ final class Forwarder {
     private final InstantSource clock;
     private final AnswerCache cache;
     private final UpstreamExchange exchange;
-    private final Semaphore room = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore room = new Semaphore(MAX_AT_ONCE);
     /** Bounded by the lines of resolv.conf in practice, cleared when it outgrows them. */
     private final Map<InetSocketAddress, Instant> silentSince = new ConcurrentHashMap<>();
 
@@ -54,9 +54,7 @@ final class Forwarder {
             return known;
         }
         if (!room.tryAcquire()) {
-            LOG.atWarn()
-                    .addKeyValue("most", MOST_AT_ONCE)
-                    .log("too many queries are waiting for upstream name servers");
+            LOG.atWarn().addKeyValue("most", MAX_AT_ONCE).log("too many queries are waiting for upstream name servers");
             return Optional.empty();
         }
         try {

@@ -65,7 +65,7 @@ final class PluginReader {
                     case "file" -> files.addAll(zoneFiles(plugin, zones));
                     case "rewrite" -> rewrites.add(rewrite(plugin));
                     case "forward" -> forward(plugin).ifPresent(forwards::add);
-                    default -> refuseUnknown(plugin);
+                    default -> rejectUnknown(plugin);
                 }
             } catch (IllegalArgumentException unusable) {
                 problems.add(String.join(" ", plugin.words()) + ": " + unusable.getMessage());
@@ -77,7 +77,7 @@ final class PluginReader {
         return new ServerBlock(zones, rewrites, added, ServerBlock.NO_HOSTS, forwards);
     }
 
-    private static void refuseUnknown(Corefile.Entry plugin) {
+    private static void rejectUnknown(Corefile.Entry plugin) {
         if (!WITHOUT_EFFECT.contains(plugin.name())) {
             throw new IllegalArgumentException(
                     "cluster DNS supports only the plugins file, hosts, template, rewrite name and forward");

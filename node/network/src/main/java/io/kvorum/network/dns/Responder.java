@@ -63,8 +63,8 @@ final class Responder {
         if (query.getHeader().getFlag(Flags.QR)) {
             return Optional.empty();
         }
-        int refusal = refusal(query);
-        Message answer = refusal == Rcode.NOERROR ? answer(query, transport) : reply(query, refusal);
+        int rejection = rejection(query);
+        Message answer = rejection == Rcode.NOERROR ? answer(query, transport) : reply(query, rejection);
         return Optional.of(answer.toWire(limit(query, transport)));
     }
 
@@ -78,7 +78,7 @@ final class Responder {
         return Optional.of(header.toWire());
     }
 
-    private static int refusal(Message query) {
+    private static int rejection(Message query) {
         if (query.getHeader().getOpcode() != Opcode.QUERY) {
             return Rcode.NOTIMP;
         }

@@ -21,7 +21,7 @@ import org.xbill.DNS.Type;
 /** A zone's records, read from a master file (RFC 1035). Immutable. */
 final class ZoneFile implements CustomNames {
     /** A {@code $GENERATE} line may expand to millions of records. */
-    private static final int MOST_RECORDS = 100_000;
+    private static final int MAX_RECORDS = 100_000;
 
     private final Name zone;
     private final boolean fallsThrough;
@@ -44,8 +44,8 @@ final class ZoneFile implements CustomNames {
         try (var file = new Master(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), zone)) {
             file.disableIncludes(true); // Write access to a ConfigMap must not allow reading the node's files.
             for (Record record = file.nextRecord(); record != null; record = file.nextRecord()) {
-                if (++count > MOST_RECORDS) {
-                    throw new IllegalArgumentException("a zone may have at most %d records".formatted(MOST_RECORDS));
+                if (++count > MAX_RECORDS) {
+                    throw new IllegalArgumentException("a zone may have at most %d records".formatted(MAX_RECORDS));
                 }
                 if (record.getName().subdomain(zone)) {
                     records.computeIfAbsent(record.getName(), _ -> new ArrayList<>())

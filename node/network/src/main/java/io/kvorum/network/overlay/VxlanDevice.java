@@ -69,9 +69,9 @@ final class VxlanDevice {
                     "dstport",
                     Integer.toString(PORT),
                     "nolearning");
-        } catch (CommandFailed refused) {
+        } catch (CommandFailed rejected) {
             if (!isRight(list(), config, uplink)) {
-                throw refused;
+                throw rejected;
             }
         }
     }

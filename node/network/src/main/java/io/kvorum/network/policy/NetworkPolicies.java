@@ -75,7 +75,7 @@ public final class NetworkPolicies implements AutoCloseable {
     private @Nullable NftRuleset loaded;
 
     private @Nullable Peers peers;
-    private @Nullable List<String> refusal;
+    private @Nullable List<String> rejection;
     private String lastFailure = "";
     private volatile boolean closed;
     private Thread worker = Thread.currentThread();
@@ -241,20 +241,20 @@ public final class NetworkPolicies implements AutoCloseable {
         NftRuleset rules = PolicyTable.of(
                 new PolicyTable.View(all, namespaces, pods),
                 nodeName,
-                refusal(),
+                rejection(),
                 policy -> overBudget.put(ObjectKey.of(policy), policy));
         warnings.report(overBudget.values());
         return Optional.of(rules);
     }
 
-    private List<String> refusal() {
-        if (refusal == null) {
+    private List<String> rejection() {
+        if (rejection == null) {
             boolean canLog = new Command(List.of("nft", "--check", "-f", "-"), PolicyTable.logTrial(), NFT_DEADLINE)
                     .run()
                     .succeeded();
-            refusal = canLog ? List.of(PolicyTable.LOG, PolicyTable.REJECT) : List.of(PolicyTable.REJECT);
+            rejection = canLog ? List.of(PolicyTable.LOG, PolicyTable.REJECT) : List.of(PolicyTable.REJECT);
         }
-        return refusal;
+        return rejection;
     }
 
     private Peers peers() {

@@ -67,12 +67,12 @@ final class PolicyTable {
     /**
      * Empty if no policy selects a pod of this node.
      *
-     * @param refusal the rules for packets that no policy allows
+     * @param rejection the rules for packets that no policy allows
      * @param overBudget receives the policies of each pod that is isolated because they need too many rules
      */
-    static NftRuleset of(View view, String node, List<String> refusal, Consumer<NetworkPolicy> overBudget) {
+    static NftRuleset of(View view, String node, List<String> rejection, Consumer<NetworkPolicy> overBudget) {
         var table = new PolicyTable(view, overBudget);
-        table.chains.put(REFUSE, refusal);
+        table.chains.put(REFUSE, rejection);
         return table.build(node);
     }
 

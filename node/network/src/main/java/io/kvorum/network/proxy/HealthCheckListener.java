@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 final class HealthCheckListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheckListener.class);
     /** Further concurrent connections are closed. */
-    private static final int MOST_CALLERS = 32;
+    private static final int MAX_CALLERS = 32;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final int MAX_HEAD_BYTES = 8192;
 
     private final ServerSocket socket;
     private final Supplier<HealthCheck> check;
-    private final Semaphore room = new Semaphore(MOST_CALLERS);
+    private final Semaphore room = new Semaphore(MAX_CALLERS);
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("health-check-", 0).factory());
 

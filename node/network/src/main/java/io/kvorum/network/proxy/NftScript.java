@@ -29,8 +29,8 @@ final class NftScript {
             NftTableBuilder.ADDRESSES, ADDRESS_KEY,
             NftTableBuilder.NODE_PORTS, PORT_KEY,
             NftTableBuilder.BALANCER_PORTS, PORT_KEY,
-            NftTableBuilder.REFUSALS, ADDRESS_KEY,
-            NftTableBuilder.NODE_PORT_REFUSALS, PORT_KEY));
+            NftTableBuilder.REJECTIONS, ADDRESS_KEY,
+            NftTableBuilder.NODE_PORT_REJECTIONS, PORT_KEY));
 
     private static final SortedMap<String, List<String>> HOOKS = Collections.unmodifiableSortedMap(hooks());
 

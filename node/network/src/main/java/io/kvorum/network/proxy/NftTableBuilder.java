@@ -23,8 +23,8 @@ final class NftTableBuilder {
     static final String ADDRESSES = "addresses";
     static final String NODE_PORTS = "node-ports";
     static final String BALANCER_PORTS = "balancer-ports";
-    static final String REFUSALS = "refusals";
-    static final String NODE_PORT_REFUSALS = "node-port-refusals";
+    static final String REJECTIONS = "refusals";
+    static final String NODE_PORT_REJECTIONS = "node-port-refusals";
 
     static final String MARK = "meta mark set meta mark or 0x4000";
     private static final String REFUSE = "goto refuse";
@@ -35,8 +35,8 @@ final class NftTableBuilder {
     private final SortedMap<String, String> balancerPorts = new TreeMap<>();
     private final SortedMap<String, String> addresses = new TreeMap<>();
     private final SortedMap<String, String> nodePorts = new TreeMap<>();
-    private final SortedMap<String, String> refusals = new TreeMap<>();
-    private final SortedMap<String, String> nodePortRefusals = new TreeMap<>();
+    private final SortedMap<String, String> rejections = new TreeMap<>();
+    private final SortedMap<String, String> nodePortRejections = new TreeMap<>();
     private final SortedMap<String, List<String>> chains = new TreeMap<>();
     private final SortedMap<String, Integer> affinitySets = new TreeMap<>();
 
@@ -57,14 +57,14 @@ final class NftTableBuilder {
         config.clusterDns().ifPresent(builder::addDns);
         rules.forEach(builder::add);
         // If two Services claim one external address, the first gets it and is not rejected because of the other.
-        builder.refusals.keySet().removeAll(builder.addresses.keySet());
-        builder.nodePortRefusals.keySet().removeAll(builder.nodePorts.keySet());
+        builder.rejections.keySet().removeAll(builder.addresses.keySet());
+        builder.nodePortRejections.keySet().removeAll(builder.nodePorts.keySet());
         SortedMap<String, SortedMap<String, String>> maps = new TreeMap<>();
         maps.put(ADDRESSES, builder.addresses);
         maps.put(NODE_PORTS, builder.nodePorts);
         maps.put(BALANCER_PORTS, builder.balancerPorts);
-        maps.put(REFUSALS, builder.refusals);
-        maps.put(NODE_PORT_REFUSALS, builder.nodePortRefusals);
+        maps.put(REJECTIONS, builder.rejections);
+        maps.put(NODE_PORT_REJECTIONS, builder.nodePortRejections);
         return new NftTable(builder.chains, maps, builder.affinitySets);
     }
 
@@ -82,7 +82,7 @@ final class NftTableBuilder {
         String door = rule.door(rule.clusterAddress());
         if (!addresses.containsKey(door)) {
             if (rule.internalBackends().isEmpty()) {
-                refusals.put(door, rule.backends().isEmpty() ? REFUSE : "drop");
+                rejections.put(door, rule.backends().isEmpty() ? REFUSE : "drop");
             } else {
                 addresses.put(door, "goto in-" + id);
                 chains.put("in-" + id, forCluster(rule, rule.internalBackends(), id));
@@ -120,7 +120,7 @@ final class NftTableBuilder {
         }
         if (rule.backends().isEmpty()
                 || (outside.local() && rule.localBackends().isEmpty())) {
-            refuseOutside(rule, rule.backends().isEmpty() ? REFUSE : "drop");
+            rejectOutside(rule, rule.backends().isEmpty() ? REFUSE : "drop");
         }
     }
 
@@ -150,11 +150,11 @@ final class NftTableBuilder {
      * A Local Service without local backends drops packets, so that load balancers try another node. In-cluster clients do not reach
      * this rule.
      */
-    private void refuseOutside(ServicePortRules rule, String verdict) {
+    private void rejectOutside(ServicePortRules rule, String verdict) {
         ServicePortRules.Outside outside = rule.outside();
-        outside.externalAddresses().forEach(each -> refusals.putIfAbsent(rule.door(each), verdict));
-        outside.balancerAddresses().forEach(each -> refusals.putIfAbsent(rule.door(each), verdict));
-        outside.nodePort().ifPresent(port -> nodePortRefusals.putIfAbsent(nodePort(rule, port), verdict));
+        outside.externalAddresses().forEach(each -> rejections.putIfAbsent(rule.door(each), verdict));
+        outside.balancerAddresses().forEach(each -> rejections.putIfAbsent(rule.door(each), verdict));
+        outside.nodePort().ifPresent(port -> nodePortRejections.putIfAbsent(nodePort(rule, port), verdict));
     }
 
     private static String nodePort(ServicePortRules rule, int port) {

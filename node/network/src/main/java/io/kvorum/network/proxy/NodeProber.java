@@ -157,7 +157,7 @@ final class NodeProber implements AutoCloseable {
                 return;
             }
             answered(question, NodeReachability.Answer.TAKEN);
-        } catch (ConnectException refused) {
+        } catch (ConnectException rejected) {
             answered(question, NodeReachability.Answer.REFUSED);
         } catch (IOException | UnsupportedAddressTypeException unreachable) {
             LOG.atTrace().setCause(unreachable).log("no route to a node");

@@ -21,7 +21,7 @@ final class NodeReachability {
     }
 
     /** Tolerates packet loss and a slow host. */
-    static final int MOST_UNANSWERED = 6;
+    static final int MAX_UNANSWERED = 6;
     /** The probe interval while a response is overdue. A response from the same site takes a millisecond. */
     static final Duration AGAIN = Duration.ofMillis(100);
     /** After a power failure, a node needs time to report which of its pods are running. This also damps a flapping link. */
@@ -53,12 +53,12 @@ final class NodeReachability {
      * @param usual the probe interval while the node responds, or has been silent for long
      */
     void asked(long now, Duration usual) {
-        if (unanswered >= MOST_UNANSWERED) {
+        if (unanswered >= MAX_UNANSWERED) {
             isSilent |= hasAnswered;
             isReturning = false;
         }
         unanswered++;
-        nextAt = now + (unanswered > MOST_UNANSWERED ? usual.toNanos() : Math.max(AGAIN.toNanos(), slowNanos));
+        nextAt = now + (unanswered > MAX_UNANSWERED ? usual.toNanos() : Math.max(AGAIN.toNanos(), slowNanos));
     }
 
     /** @param askedAt the start time of the probe, which need not be the latest one */

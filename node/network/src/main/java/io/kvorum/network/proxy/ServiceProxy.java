@@ -42,7 +42,7 @@ public final class ServiceProxy implements AutoCloseable {
     /** Finding the rules that changed visits every endpoint, so a larger cluster handles more changes at a time. */
     private static final Duration PAUSE_PER_ENDPOINT = Duration.ofNanos(50_000);
 
-    private static final int MOST_PAUSE_ENDPOINTS = 40_000;
+    private static final int MAX_PAUSE_ENDPOINTS = 40_000;
     private static final String BY_NODE = "proxy-node";
     private static final Duration LOOK = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -148,7 +148,7 @@ public final class ServiceProxy implements AutoCloseable {
                         ? 1
                         : 1 + slice.getEndpoints().size())
                 .sum();
-        return PAUSE_PER_ENDPOINT.multipliedBy(Math.min(endpoints, MOST_PAUSE_ENDPOINTS));
+        return PAUSE_PER_ENDPOINT.multipliedBy(Math.min(endpoints, MAX_PAUSE_ENDPOINTS));
     }
 
     private List<Node> nodesOf(List<EndpointSlice> allSlices) {

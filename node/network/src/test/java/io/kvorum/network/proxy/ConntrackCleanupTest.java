@@ -33,7 +33,7 @@ class ConntrackCleanupTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private NodeWithPod hosts;
     private ConntrackCleanup flows;
@@ -87,16 +87,16 @@ class ConntrackCleanupTest {
                                 "node", "curl", "-sf", "-o", "/dev/null", "http://" + pod + ":8080/BSD")));
         List<String> command = new ArrayList<>(hosts.place("other"));
         command.addAll(List.of("bash", "-c", CALLER, NodeWithPod.NODE));
-        Path output = folder.resolve("output");
+        Path output = directory.resolve("output");
         Process caller = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            await("a connection", () -> Files.exists(folder.resolve("connected")));
+            await("a connection", () -> Files.exists(directory.resolve("connected")));
             flows.follow(leadTo(OTHER_POD), silent);
-            Files.createFile(folder.resolve("asks"));
+            Files.createFile(directory.resolve("asks"));
             assertThat(caller.waitFor(20, TimeUnit.SECONDS)).isTrue();
             return Files.readString(output);
         } finally {

@@ -84,7 +84,7 @@ class NftScriptTest {
     void withoutBackendsOnThisNodeLocalTrafficFromOutsideIsDropped() {
         NftTable table = table(web(List.of(THERE), 600));
 
-        assertThat(table.map(NftTableBuilder.NODE_PORT_REFUSALS)).isEmpty();
+        assertThat(table.map(NftTableBuilder.NODE_PORT_REJECTIONS)).isEmpty();
         assertThat(table.map(NftTableBuilder.NODE_PORTS)).containsKey("tcp . 30080");
     }
 

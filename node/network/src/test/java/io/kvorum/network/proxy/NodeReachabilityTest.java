@@ -48,7 +48,7 @@ class NodeReachabilityTest {
         now += answerTime;
         check.answered(Answer.TAKEN, now - answerTime, now, USUAL);
 
-        askInVain(NodeReachability.MOST_UNANSWERED);
+        askInVain(NodeReachability.MAX_UNANSWERED);
         now += answerTime / 2;
 
         assertThat(check.nanosUntilNext(now)).as("no question, so no judgement").isPositive();
@@ -59,7 +59,7 @@ class NodeReachabilityTest {
     void aNodeThatRespondsIntermittentlyIsNotSilent() {
         askAndHear();
         for (int i = 0; i < 20; i++) {
-            askInVain(NodeReachability.MOST_UNANSWERED);
+            askInVain(NodeReachability.MAX_UNANSWERED);
             assertThat(check.isSilent()).isFalse();
             check.answered(Answer.TAKEN, now, now, USUAL);
         }
@@ -114,7 +114,7 @@ class NodeReachabilityTest {
     @Test
     void aSilentNodeIsProbedAsOftenAsAReachableOne() {
         askAndHear();
-        askInVain(NodeReachability.MOST_UNANSWERED + 1);
+        askInVain(NodeReachability.MAX_UNANSWERED + 1);
 
         assertThat(Duration.ofNanos(check.nanosUntilNext(now))).isEqualTo(USUAL);
     }

@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param maxConnections further connections are closed immediately
  */
 public record BalancerConfig(
-        InetSocketAddress listen, Path file, String serverUrl, String spread, int maxConnections, Patience patience) {
+        InetSocketAddress listen, Path file, String serverUrl, String spread, int maxConnections, Timeout timeout) {
 
     /**
      * The timeouts and intervals of the load balancer.
@@ -24,11 +24,11 @@ public record BalancerConfig(
      * @param checkEvery the health check interval
      * @param steady the time that a recovered server must stay healthy before it is preferred again
      */
-    public record Patience(
+    public record Timeout(
             Duration connect, Duration firstAnswer, Duration lastAnswer, Duration checkEvery, Duration steady) {
         /** Together with the check's timeout, these fail over within three seconds after a server loses power. */
-        public static Patience usual() {
-            return new Patience(
+        public static Timeout usual() {
+            return new Timeout(
                     Duration.ofMillis(1200),
                     Duration.ofSeconds(4),
                     Duration.ofSeconds(15),
@@ -39,6 +39,6 @@ public record BalancerConfig(
 
     /** Sized for one node: the agent's few connections and any tools on the node. */
     public static BalancerConfig usual(InetSocketAddress listen, Path file, String serverUrl, String nodeName) {
-        return new BalancerConfig(listen, file, serverUrl, nodeName, 1024, Patience.usual());
+        return new BalancerConfig(listen, file, serverUrl, nodeName, 1024, Timeout.usual());
     }
 }

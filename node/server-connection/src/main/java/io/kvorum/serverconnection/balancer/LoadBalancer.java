@@ -141,7 +141,7 @@ public final class LoadBalancer implements AutoCloseable {
     private void add(ServerAddress address, List<Upstream> fresh) {
         upstreams.computeIfAbsent(address, absent -> {
             var upstream =
-                    new Upstream(address, config.spread(), config.patience().steady());
+                    new Upstream(address, config.spread(), config.timeout().steady());
             fresh.add(upstream);
             return upstream;
         });
@@ -153,7 +153,7 @@ public final class LoadBalancer implements AutoCloseable {
                 upstream.report(check.isServing(upstream.address()));
                 forgetIfGone(upstream);
             } while (upstream.awaitNextCheck(
-                    upstream.isDoubted() ? DOUBT : config.patience().checkEvery()));
+                    upstream.isDoubted() ? DOUBT : config.timeout().checkEvery()));
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
@@ -210,7 +210,7 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     private void carry(Socket client) {
-        try (var passage = new ProxiedConnection(client, config.patience())) {
+        try (var passage = new ProxiedConnection(client, config.timeout())) {
             passages.add(passage);
             if (!closed) {
                 passage.run(this::candidates);

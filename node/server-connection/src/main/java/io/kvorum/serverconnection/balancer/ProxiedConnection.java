@@ -32,16 +32,16 @@ final class ProxiedConnection implements AutoCloseable {
     private static final int KEEPALIVE_COUNT = 3;
 
     private final Socket client;
-    private final BalancerConfig.Patience patience;
+    private final BalancerConfig.Timeout timeout;
     private volatile @Nullable Socket server;
     private volatile boolean closed;
 
     /** A server that has responded, with the first bytes of its response. */
     private record Answered(Upstream upstream, Socket socket, ByteBuffer firstWords) {}
 
-    ProxiedConnection(Socket client, BalancerConfig.Patience patience) {
+    ProxiedConnection(Socket client, BalancerConfig.Timeout timeout) {
         this.client = client;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Copies bytes until either side closes. */
@@ -77,7 +77,7 @@ final class ProxiedConnection implements AutoCloseable {
         Iterator<Upstream> left = candidates.iterator();
         while (left.hasNext() && !closed) {
             Upstream upstream = left.next();
-            Answered answered = ask(upstream, flight, left.hasNext() ? patience.firstAnswer() : patience.lastAnswer());
+            Answered answered = ask(upstream, flight, left.hasNext() ? timeout.firstAnswer() : timeout.lastAnswer());
             if (answered != null) {
                 return answered;
             }
@@ -96,7 +96,7 @@ final class ProxiedConnection implements AutoCloseable {
             if (address.isUnresolved()) {
                 throw new IOException("the name " + upstream.address().host() + " cannot be resolved");
             }
-            socket.connect(address, (int) patience.connect().toMillis());
+            socket.connect(address, (int) timeout.connect().toMillis());
             prepare(socket);
             socket.setSoTimeout((int) deadline.toMillis());
             socket.getOutputStream().write(flight);

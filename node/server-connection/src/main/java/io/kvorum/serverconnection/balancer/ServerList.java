@@ -61,10 +61,10 @@ final class ServerList {
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
             AtomicFile.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(tree), "rw-r--r--");
-        } catch (IOException | UncheckedIOException refused) {
+        } catch (IOException | UncheckedIOException rejected) {
             LOG.atWarn()
                     .addKeyValue("file", file)
-                    .addKeyValue("why", refused.toString())
+                    .addKeyValue("why", rejected.toString())
                     .log("failed to save the server list");
         }
     }

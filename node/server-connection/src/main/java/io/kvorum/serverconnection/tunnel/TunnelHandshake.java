@@ -21,13 +21,13 @@ final class TunnelHandshake {
 
     /** @return a connection positioned at the first WebSocket frame */
     static Socket open(
-            SSLContext tls, InetSocketAddress server, String authority, Duration patience, RandomGenerator random)
+            SSLContext tls, InetSocketAddress server, String authority, Duration timeout, RandomGenerator random)
             throws IOException {
         var plain = new Socket();
         try {
-            plain.connect(server, (int) patience.toMillis());
+            plain.connect(server, (int) timeout.toMillis());
             plain.setTcpNoDelay(true);
-            plain.setSoTimeout((int) patience.toMillis());
+            plain.setSoTimeout((int) timeout.toMillis());
             Socket wire = tls.getSocketFactory().createSocket(plain, server.getHostString(), server.getPort(), true);
             byte[] bytes = new byte[KEY_BYTES];
             random.nextBytes(bytes);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LoadBalancerTest {
-    private static final BalancerConfig.Patience SHORT = new BalancerConfig.Patience(
+    private static final BalancerConfig.Timeout SHORT = new BalancerConfig.Timeout(
             Duration.ofMillis(500),
             Duration.ofMillis(300),
             Duration.ofSeconds(2),
@@ -36,7 +36,7 @@ class LoadBalancerTest {
     private FakeServer two;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void start() {
@@ -120,7 +120,7 @@ class LoadBalancerTest {
         before.close();
         one.die();
 
-        assertThat(Files.readString(folder.resolve("k3s-agent-load-balancer.json")))
+        assertThat(Files.readString(directory.resolve("k3s-agent-load-balancer.json")))
                 .contains("\"ServerURL\"")
                 .contains(one.url())
                 .contains("\"" + two.address() + "\"");
@@ -160,7 +160,7 @@ class LoadBalancerTest {
 
     @Test
     void aCorruptListIsIgnored() throws Exception {
-        Files.writeString(folder.resolve("k3s-agent-load-balancer.json"), "{\"ServerURL\":");
+        Files.writeString(directory.resolve("k3s-agent-load-balancer.json"), "{\"ServerURL\":");
 
         assertThat(ask(balancer(one.url()))).isEqualTo("one");
     }
@@ -219,7 +219,7 @@ class LoadBalancerTest {
     void aPortInUseIsDetectedBeforeAnythingElseStarts() {
         LoadBalancer balancer = balancer(one.url());
         BalancerConfig taken =
-                new BalancerConfig(balancer.address(), folder.resolve("other.json"), one.url(), "node", 10, SHORT);
+                new BalancerConfig(balancer.address(), directory.resolve("other.json"), one.url(), "node", 10, SHORT);
 
         assertThatThrownBy(() -> new LoadBalancer(taken, this::isServing)).hasMessageContaining("--lb-server-port");
     }
@@ -247,7 +247,7 @@ class LoadBalancerTest {
     private BalancerConfig config(String url) {
         return new BalancerConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                folder.resolve("k3s-agent-load-balancer.json"),
+                directory.resolve("k3s-agent-load-balancer.json"),
                 url,
                 "node-a",
                 100,

@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * The configuration of the embedded store.
  *
- * @param dataFolder contains all data except the Raft log; created if missing
+ * @param dataDirectory contains all data except the Raft log; created if missing
  * @param quotaBytes the space quota; above it, writes are rejected until data is deleted and compacted. As in etcd, a negative value
  *     disables it
  * @param maxRequestBytes the maximum size of a write
@@ -18,7 +18,7 @@ import java.time.Duration;
  * @param autoCompaction the leader's automatic compaction policy
  */
 public record EngineConfig(
-        Path dataFolder,
+        Path dataDirectory,
         long quotaBytes,
         long maxRequestBytes,
         Duration requestDeadline,
@@ -34,9 +34,9 @@ public record EngineConfig(
     }
 
     /** etcd's quota and request size. etcd's timeout is 5 s plus two elections; 10 s allows for slow disks. */
-    public static EngineConfig in(Path dataFolder) {
+    public static EngineConfig in(Path dataDirectory) {
         return new EngineConfig(
-                dataFolder,
+                dataDirectory,
                 2048 * MIB,
                 3 * MIB / 2,
                 Duration.ofSeconds(10),
@@ -49,7 +49,7 @@ public record EngineConfig(
 
     public EngineConfig withQuotaBytes(long bytes) {
         return new EngineConfig(
-                dataFolder,
+                dataDirectory,
                 bytes,
                 maxRequestBytes,
                 requestDeadline,
@@ -62,7 +62,7 @@ public record EngineConfig(
 
     public EngineConfig withRequestDeadline(Duration deadline) {
         return new EngineConfig(
-                dataFolder,
+                dataDirectory,
                 quotaBytes,
                 maxRequestBytes,
                 deadline,
@@ -75,7 +75,7 @@ public record EngineConfig(
 
     public EngineConfig withHistoryBytes(long bytes) {
         return new EngineConfig(
-                dataFolder,
+                dataDirectory,
                 quotaBytes,
                 maxRequestBytes,
                 requestDeadline,
@@ -88,7 +88,7 @@ public record EngineConfig(
 
     public EngineConfig withAutoCompaction(AutoCompaction compaction) {
         return new EngineConfig(
-                dataFolder,
+                dataDirectory,
                 quotaBytes,
                 maxRequestBytes,
                 requestDeadline,

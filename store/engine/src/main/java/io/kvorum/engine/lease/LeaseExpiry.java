@@ -34,7 +34,7 @@ public final class LeaseExpiry implements AutoCloseable {
     /** As in etcd, the remaining TTL of a longer lease is checkpointed at this interval. */
     private static final Duration CHECKPOINT_EVERY = Duration.ofMinutes(5);
     /** Limits concurrent expiries, so that a burst of them does not starve other writes. */
-    private static final int MOST_AT_ONCE = 64;
+    private static final int MAX_AT_ONCE = 64;
 
     private static final LeaseId LAST = new LeaseId(Long.MAX_VALUE);
 
@@ -232,7 +232,7 @@ public final class LeaseExpiry implements AutoCloseable {
         long time = nanoTime.getAsLong();
         List<Thread> acts = new ArrayList<>();
         for (Look look : looks.headSet(new Look(time, LAST), true)) {
-            if (acts.size() == MOST_AT_ONCE) {
+            if (acts.size() == MAX_AT_ONCE) {
                 break;
             }
             LeaseId id = look.id();

@@ -58,7 +58,7 @@ public final class Leases {
 
     /** @return the granted TTL, which may be longer than requested */
     public long grant(LeaseId id, long ttlSeconds, AuthCheck allowance) {
-        quota.refuseWhenFull();
+        quota.rejectWhenFull();
         long granted = Math.max(leastSeconds, ttlSeconds);
         proposer.propose(allowance.of(new Command.LeaseGrant(id, granted)), null);
         return granted;

@@ -29,7 +29,7 @@ public final class LearnerPromoter implements AutoCloseable {
     /** The polling interval of a follower, long enough to have no noticeable cost. */
     private static final Duration NAP = Duration.ofSeconds(1);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ReplicatedLog log;
     private final Supplier<List<MemberRecord>> records;
@@ -90,10 +90,10 @@ public final class LearnerPromoter implements AutoCloseable {
                 return; // the record is outdated, for example from a restored snapshot
             }
             InetSocketAddress address = PeerUrls.address(record.peerUrls());
-            log.addLearner(new Member(id, address, true), PATIENCE);
+            log.addLearner(new Member(id, address, true), TIMEOUT);
         } else if (known.get().isLearner()
                 && log.progress(id, LOOK.multipliedBy(5)).isCaughtUp()) {
-            log.promote(id, PATIENCE);
+            log.promote(id, TIMEOUT);
             logger.atInfo().addKeyValue("member", id).log("promoted the learner to a voting member");
         }
     }

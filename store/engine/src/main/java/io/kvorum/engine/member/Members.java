@@ -10,8 +10,8 @@ import io.kvorum.raft.MemberId;
 import io.kvorum.raft.Progress;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
-import io.kvorum.store.StoreException.MembersRefused;
-import io.kvorum.store.StoreException.MembersRefused.Reason;
+import io.kvorum.store.StoreException.MembersRejected;
+import io.kvorum.store.StoreException.MembersRejected.Reason;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Members {
     /** The timeout of a membership change, which waits for the new member or for a quorum without it. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration QUESTION = Duration.ofSeconds(3);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
@@ -111,10 +111,10 @@ public final class Members {
     public ClusterMember add(MemberId id, List<String> peerUrls, boolean asLearner) {
         InetSocketAddress address = PeerUrls.address(peerUrls);
         if (all().stream().anyMatch(member -> !disjoint(member.peerUrls(), peerUrls))) {
-            throw new MembersRefused(
+            throw new MembersRejected(
                     Reason.ADDRESS_TAKEN, "a member uses one of the peer URLs " + peerUrls + " already");
         }
-        change(() -> log.addLearner(new Member(id, address, true), PATIENCE), Reason.UNAVAILABLE);
+        change(() -> log.addLearner(new Member(id, address, true), TIMEOUT), Reason.UNAVAILABLE);
         MemberRecord record = new MemberRecord(id.value(), "", peerUrls, List.of(), !asLearner);
         proposer.propose(new Command.DescribeMember(record), null);
         return clusterMember(record, asLearner);
@@ -131,15 +131,15 @@ public final class Members {
     }
 
     /** Waits until a learner, which need not be running yet, may be promoted. Returns false on timeout. */
-    public boolean awaitCaughtUp(MemberId id, Duration patience) {
+    public boolean awaitCaughtUp(MemberId id, Duration timeout) {
         member(id);
         try {
-            log.awaitCaughtUp(id, patience);
+            log.awaitCaughtUp(id, timeout);
             return true;
         } catch (LogUnavailable e) {
             return false;
         } catch (IllegalArgumentException e) {
-            throw new MembersRefused(Reason.NOT_FOUND, String.valueOf(e.getMessage()));
+            throw new MembersRejected(Reason.NOT_FOUND, String.valueOf(e.getMessage()));
         }
     }
 
@@ -147,8 +147,8 @@ public final class Members {
      * Waits until a member is a voter in this member's log, and returns false on timeout. A joining member calls it for itself, because
      * its store is empty before that.
      */
-    public boolean awaitVote(MemberId id, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    public boolean awaitVote(MemberId id, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (log.members().stream().noneMatch(one -> one.id().equals(id) && !one.isLearner())) {
             if (System.nanoTime() - end > 0) {
                 return false;
@@ -171,9 +171,9 @@ public final class Members {
     public void promote(MemberId id) {
         ClusterMember member = member(id);
         if (!member.isLearner()) {
-            throw new MembersRefused(Reason.NOT_A_LEARNER, "member " + id + " is not a learner");
+            throw new MembersRejected(Reason.NOT_A_LEARNER, "member " + id + " is not a learner");
         }
-        change(() -> log.promote(id, PATIENCE), Reason.LEARNER_NOT_READY);
+        change(() -> log.promote(id, TIMEOUT), Reason.LEARNER_NOT_READY);
     }
 
     /**
@@ -187,8 +187,8 @@ public final class Members {
             proposer.propose(new Command.ForgetMember(id.value()), null);
         }
         try {
-            change(() -> log.remove(id, PATIENCE), Reason.UNAVAILABLE);
-        } catch (MembersRefused e) {
+            change(() -> log.remove(id, TIMEOUT), Reason.UNAVAILABLE);
+        } catch (MembersRejected e) {
             record.ifPresent(this::describeAgain);
             throw e;
         }
@@ -212,10 +212,10 @@ public final class Members {
         boolean isTaken =
                 all().stream().anyMatch(other -> !other.id().equals(id) && !disjoint(other.peerUrls(), peerUrls));
         if (isTaken) {
-            throw new MembersRefused(
+            throw new MembersRejected(
                     Reason.ADDRESS_TAKEN, "another member uses one of the peer URLs " + peerUrls + " already");
         }
-        change(() -> log.update(id, address, PATIENCE), Reason.UNAVAILABLE);
+        change(() -> log.update(id, address, TIMEOUT), Reason.UNAVAILABLE);
         boolean isVoteDue = record(currentReplica.get().mvcc().members(), id)
                 .map(MemberRecord::isVoteDue)
                 .orElse(false);
@@ -229,8 +229,8 @@ public final class Members {
      * Disaster recovery: makes this member the only member of a new cluster, without a quorum. The others must be stopped and must
      * rejoin. Writes that this member has not received are lost.
      */
-    public void resetToSelf(long newClusterId, Duration patience) {
-        change(() -> log.resetToSelf(newClusterId, patience), Reason.UNAVAILABLE);
+    public void resetToSelf(long newClusterId, Duration timeout) {
+        change(() -> log.resetToSelf(newClusterId, timeout), Reason.UNAVAILABLE);
         for (MemberRecord record : currentReplica.get().mvcc().members()) {
             if (record.id() != log.self().value()) {
                 proposer.propose(new Command.ForgetMember(record.id()), null);
@@ -242,14 +242,14 @@ public final class Members {
         return all().stream()
                 .filter(one -> one.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new MembersRefused(Reason.NOT_FOUND, "there is no member " + id));
+                .orElseThrow(() -> new MembersRejected(Reason.NOT_FOUND, "there is no member " + id));
     }
 
     private static void change(Runnable change, Reason reason) {
         try {
             change.run();
         } catch (LogUnavailable | IllegalArgumentException e) {
-            throw new MembersRefused(reason, String.valueOf(e.getMessage()));
+            throw new MembersRejected(reason, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.engine.member;
 
-import io.kvorum.store.StoreException.MembersRefused;
-import io.kvorum.store.StoreException.MembersRefused.Reason;
+import io.kvorum.store.StoreException.MembersRejected;
+import io.kvorum.store.StoreException.MembersRejected.Reason;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -17,11 +17,11 @@ final class PeerUrls {
     /**
      * The address of the first URL.
      *
-     * @throws MembersRefused if a URL is not a valid peer URL
+     * @throws MembersRejected if a URL is not a valid peer URL
      */
     static InetSocketAddress address(List<String> urls) {
         if (urls.isEmpty()) {
-            throw refused("a member needs a peer URL" + FORM);
+            throw rejected("a member needs a peer URL" + FORM);
         }
         return urls.stream().map(PeerUrls::address).toList().getFirst();
     }
@@ -31,15 +31,15 @@ final class PeerUrls {
             URI parsed = new URI(url.strip());
             String scheme = String.valueOf(parsed.getScheme());
             if (!scheme.equals("http") && !scheme.equals("https")) {
-                throw refused("the peer URL " + url + " must use http or https" + FORM);
+                throw rejected("the peer URL " + url + " must use http or https" + FORM);
             }
             String path = String.valueOf(parsed.getRawPath());
             if (!path.isEmpty() && !path.equals("/")) {
-                throw refused("the peer URL " + url + " must not have a path" + FORM);
+                throw rejected("the peer URL " + url + " must not have a path" + FORM);
             }
             return address(url, parsed.getRawAuthority());
         } catch (URISyntaxException e) {
-            throw refused("the peer URL " + url + " is invalid: " + e.getMessage() + FORM);
+            throw rejected("the peer URL " + url + " is invalid: " + e.getMessage() + FORM);
         }
     }
 
@@ -47,17 +47,17 @@ final class PeerUrls {
     private static InetSocketAddress address(String url, @Nullable String authority) {
         int colon = authority == null ? -1 : authority.lastIndexOf(':');
         if (authority == null || colon < 1 || authority.endsWith("]")) {
-            throw refused("the peer URL " + url + " must have a host and a port" + FORM);
+            throw rejected("the peer URL " + url + " must have a host and a port" + FORM);
         }
         String host = authority.substring(0, colon).replace("[", "").replace("]", "");
         try {
             return new InetSocketAddress(host, Integer.parseInt(authority.substring(colon + 1)));
         } catch (IllegalArgumentException e) {
-            throw refused("the peer URL " + url + " must have a port from 0 to 65535" + FORM);
+            throw rejected("the peer URL " + url + " must have a port from 0 to 65535" + FORM);
         }
     }
 
-    private static MembersRefused refused(String why) {
-        return new MembersRefused(Reason.BAD_ADDRESS, why);
+    private static MembersRejected rejected(String why) {
+        return new MembersRejected(Reason.BAD_ADDRESS, why);
     }
 }

@@ -55,8 +55,8 @@ public final class AppliedIndex {
     }
 
     /** Returns true if the index was reached before the timeout and before the store stopped. */
-    boolean await(long wanted, Duration patience) throws InterruptedException {
-        long left = patience.toNanos();
+    boolean await(long wanted, Duration timeout) throws InterruptedException {
+        long left = timeout.toNanos();
         lock.lock();
         try {
             while (index < wanted) {

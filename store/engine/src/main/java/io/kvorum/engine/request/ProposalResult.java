@@ -10,7 +10,7 @@ public sealed interface ProposalResult {
     /** The entry was committed in a term that its fence does not allow, and had no effect. */
     record Deposed(long term) implements ProposalResult {}
 
-    record Refused(Proposal.Refusal refusal) implements ProposalResult {}
+    record Rejected(Proposal.Rejection rejection) implements ProposalResult {}
 
     /** The store failed or stopped while the entry was in flight. */
     record Lost(String reason) implements ProposalResult {}

@@ -74,7 +74,7 @@ public final class Proposer {
 
     /** The caller closes the waiter once it knows the result. */
     private Waiters.Waiter enter(Command command, @Nullable Fence fence) {
-        parts.health().refuseWritesUnlessServing();
+        parts.health().rejectWritesUnlessServing();
         Entry.Id id = parts.waiters().nextId();
         Bytes entry = EntryCodec.encode(
                 new Entry(id, clock.instant(), fence == null ? 0 : fence.term(), command),
@@ -82,7 +82,7 @@ public final class Proposer {
         if (entry.length() > config.maxRequestBytes()) {
             throw new StoreException.TooLarge(entry.length(), config.maxRequestBytes());
         }
-        refuseUnreadable(entry);
+        rejectUnreadable(entry);
         Waiters.Waiter waiter = parts.waiters().enter(id, entry);
         try {
             log.propose(waiter);
@@ -96,7 +96,7 @@ public final class Proposer {
     }
 
     /** Once in the log, an entry that no member can read would stop all of them. */
-    private static void refuseUnreadable(Bytes entry) {
+    private static void rejectUnreadable(Bytes entry) {
         try {
             EntryCodec.decode(entry);
         } catch (EntryCodec.Unreadable e) {
@@ -107,31 +107,31 @@ public final class Proposer {
     private Applied judged(ProposalResult result, @Nullable Fence fence) {
         return switch (result) {
             case ProposalResult.Done done -> {
-                if (done.applied().outcome() instanceof Outcome.Refused refused) {
-                    throw exception(refused);
+                if (done.applied().outcome() instanceof Outcome.Rejected rejected) {
+                    throw exception(rejected);
                 }
                 yield done.applied();
             }
             case ProposalResult.Deposed deposed ->
                 throw new StoreException.Deposed(fence == null ? new Fence(0) : fence, deposed.term());
-            case ProposalResult.Refused refused -> throw exception(refused.refusal());
+            case ProposalResult.Rejected rejected -> throw exception(rejected.rejection());
             case ProposalResult.Lost lost -> throw new StoreException.OutcomeUnknown(lost.reason());
         };
     }
 
-    private StoreException exception(Proposal.Refusal refusal) {
-        return switch (refusal) {
-            case Proposal.Refusal.NoLeader ignored ->
+    private StoreException exception(Proposal.Rejection rejection) {
+        return switch (rejection) {
+            case Proposal.Rejection.NoLeader ignored ->
                 new StoreException.NoQuorum(parts.quorum().lost());
-            case Proposal.Refusal.Busy ignored -> new StoreException.Busy();
-            case Proposal.Refusal.Unknown unknown -> new StoreException.OutcomeUnknown(unknown.reason());
-            case Proposal.Refusal.DiskFull full -> new StoreException.DiskFull(full.reason());
-            case Proposal.Refusal.Stopped stopped -> new StoreException.Stopped(stopped.reason());
+            case Proposal.Rejection.Busy ignored -> new StoreException.Busy();
+            case Proposal.Rejection.Unknown unknown -> new StoreException.OutcomeUnknown(unknown.reason());
+            case Proposal.Rejection.DiskFull full -> new StoreException.DiskFull(full.reason());
+            case Proposal.Rejection.Stopped stopped -> new StoreException.Stopped(stopped.reason());
         };
     }
 
-    private StoreException exception(Outcome.Refused refused) {
-        return switch (refused) {
+    private StoreException exception(Outcome.Rejected rejected) {
+        return switch (rejected) {
             case Outcome.RevisionCompacted compacted -> new StoreException.Compacted(compacted.compacted());
             case Outcome.RevisionInFuture future -> new StoreException.FutureRevision(future.asked(), future.newest());
             case Outcome.LeaseMissing ignored -> new StoreException.LeaseNotFound();
@@ -139,7 +139,7 @@ public final class Proposer {
             case Outcome.Malformed malformed -> new StoreException.Invalid(malformed.reason());
             case Outcome.NoSpace ignored -> new StoreException.Full(config.quotaBytes(), config.quotaBytes());
             case Outcome.Corrupt ignored -> new StoreException.Corrupt();
-            case Outcome.AuthRefused auth -> new StoreException.AuthRefused(auth.problem());
+            case Outcome.AuthRejected auth -> new StoreException.AuthRejected(auth.problem());
         };
     }
 }

@@ -34,7 +34,7 @@ public final class Quota {
     }
 
     /** @throws StoreException.Full if the quota is exceeded; the alarm is then raised */
-    public void refuseWhenFull() {
+    public void rejectWhenFull() {
         long used = currentReplica.get().sizeInUseBytes();
         if (used >= quotaBytes) {
             Alarm alarm = new Alarm(self.value(), Alarm.Kind.NO_SPACE);
@@ -69,7 +69,7 @@ public final class Quota {
     }
 
     /** @throws StoreException.Corrupt when members are known to differ */
-    public void refuseWhenCorrupt() {
+    public void rejectWhenCorrupt() {
         for (Alarm alarm : currentReplica.get().mvcc().alarms()) {
             if (alarm.kind() == Alarm.Kind.CORRUPT) {
                 throw new StoreException.Corrupt();

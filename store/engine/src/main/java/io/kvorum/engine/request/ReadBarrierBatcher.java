@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ReadBarrierBatcher {
-    /** The interval at which a reader checks for a leader once its {@code patience} has passed. */
+    /** The interval at which a reader checks for a leader once its {@code timeout} has passed. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
     private final ReplicatedLog log;
@@ -56,12 +56,12 @@ public final class ReadBarrierBatcher {
     }
 
     /**
-     * Like {@link #await()}, but after {@code patience} it waits only while there is a leader, because a request to a failed leader
+     * Like {@link #await()}, but after {@code timeout} it waits only while there is a leader, because a request to a failed leader
      * would wait until its deadline.
      */
-    public void await(Duration patience, BooleanSupplier isLeaderless) {
+    public void await(Duration timeout, BooleanSupplier isLeaderless) {
         CompletableFuture<Outcome> mine = join();
-        Optional<Outcome> outcome = outcome(mine, patience);
+        Optional<Outcome> outcome = outcome(mine, timeout);
         for (long looks = 2 * deadline.toMillis() / LOOK.toMillis(); looks > 0 && outcome.isEmpty(); looks--) {
             outcome = isLeaderless.getAsBoolean() ? Optional.of(new Outcome.NoQuorum()) : outcome(mine, LOOK);
         }
@@ -95,9 +95,9 @@ public final class ReadBarrierBatcher {
     }
 
     /** Returns empty on timeout. */
-    private Optional<Outcome> outcome(CompletableFuture<Outcome> mine, Duration patience) {
+    private Optional<Outcome> outcome(CompletableFuture<Outcome> mine, Duration timeout) {
         try {
-            return Optional.of(timer.await(mine, patience));
+            return Optional.of(timer.await(mine, timeout));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {

@@ -45,8 +45,8 @@ public final class Reads {
 
     /** @param asked the revision to read; {@link Revision#ZERO} means the newest */
     public <A> Read<A> read(Revision asked, Consistency consistency, Look<A> look) {
-        health.refuseReadsIfStopped();
-        quota.refuseWhenCorrupt();
+        health.rejectReadsIfStopped();
+        quota.rejectWhenCorrupt();
         switch (consistency) {
             case LINEARIZABLE -> readRounds.await();
             case SERIALIZABLE -> {}
@@ -65,7 +65,7 @@ public final class Reads {
 
     /** Empty if a compaction or a new replica invalidated the read, which is then retried. */
     private <A> Optional<Read<A>> tryToRead(Revision asked, Look<A> look) {
-        health.refuseReadsIfStopped();
+        health.rejectReadsIfStopped();
         Replica replica = currentReplica.get();
         Revision newest = replica.newest();
         boolean isNewest = asked.equals(Revision.ZERO);
@@ -73,19 +73,19 @@ public final class Reads {
         if (newest.isBefore(at)) {
             throw new StoreException.FutureRevision(at, newest);
         }
-        refuseCompacted(at, isNewest, replica);
+        rejectCompacted(at, isNewest, replica);
         try (LayeredState state = replica.state(requestDeadline)) {
             A answer = look.at(at, replica.reader(), state);
-            refuseCompacted(at, isNewest, replica);
+            rejectCompacted(at, isNewest, replica);
             return at.isBefore(replica.compacted()) ? Optional.empty() : Optional.of(new Read<>(newest, answer));
         } catch (ReadBudget.Exceeded e) {
             throw new StoreException.ResponseTooLarge(String.valueOf(e.getMessage()));
         } catch (RecordMissing e) {
-            refuseCompacted(at, isNewest, replica);
+            rejectCompacted(at, isNewest, replica);
             if (at.isBefore(replica.compacted())) {
                 return Optional.empty();
             }
-            onDamage.accept(new BackendException.Corrupt(replica.folder(), String.valueOf(e.getMessage())));
+            onDamage.accept(new BackendException.Corrupt(replica.directory(), String.valueOf(e.getMessage())));
             throw new StoreException.Stopped(String.valueOf(e.getMessage()));
         } catch (BackendException.Closed e) {
             return Optional.empty();
@@ -96,7 +96,7 @@ public final class Reads {
         }
     }
 
-    private static void refuseCompacted(Revision at, boolean isNewest, Replica replica) {
+    private static void rejectCompacted(Revision at, boolean isNewest, Replica replica) {
         Revision compacted = replica.compacted();
         if (!isNewest && at.isBefore(compacted)) {
             throw new StoreException.Compacted(compacted);

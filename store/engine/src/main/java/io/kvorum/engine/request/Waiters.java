@@ -4,7 +4,7 @@ import io.kvorum.engine.entry.Entry;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.LazyTimer;
 import io.kvorum.raft.Proposal;
-import io.kvorum.raft.Proposal.Refusal;
+import io.kvorum.raft.Proposal.Rejection;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.Map;
@@ -28,15 +28,15 @@ public final class Waiters {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean expiring = new AtomicBoolean();
     private final LazyTimer timer = new LazyTimer();
-    private final int mostWaiting;
-    private final long mostBytes;
-    private final Duration patience;
+    private final int maxWaiting;
+    private final long maxBytes;
+    private final Duration timeout;
 
-    /** @param patience the timeout of each waiter */
-    public Waiters(int mostWaiting, long mostBytes, Duration patience) {
-        this.patience = patience;
-        this.mostWaiting = mostWaiting;
-        this.mostBytes = mostBytes;
+    /** @param timeout the timeout of each waiter */
+    public Waiters(int maxWaiting, long maxBytes, Duration timeout) {
+        this.timeout = timeout;
+        this.maxWaiting = maxWaiting;
+        this.maxBytes = maxBytes;
     }
 
     public Entry.Id nextId() {
@@ -48,7 +48,7 @@ public final class Waiters {
         Waiter waiter = new Waiter(id.number(), entry);
         int countNow = count.incrementAndGet();
         long bytesNow = bytes.addAndGet(entry.length());
-        if (countNow > mostWaiting || bytesNow > mostBytes) {
+        if (countNow > maxWaiting || bytesNow > maxBytes) {
             giveBack(entry);
             throw new StoreException.Busy();
         }
@@ -81,7 +81,7 @@ public final class Waiters {
     /** Checks all waiters periodically, because a timer for each would wake a thread twice per write. */
     private void expireSoon() {
         if (expiring.compareAndSet(false, true)) {
-            CompletableFuture.delayedExecutor(patience.toNanos() / 10, TimeUnit.NANOSECONDS)
+            CompletableFuture.delayedExecutor(timeout.toNanos() / 10, TimeUnit.NANOSECONDS)
                     .execute(this::expire);
         }
     }
@@ -117,14 +117,14 @@ public final class Waiters {
         }
 
         @Override
-        public void refused(Refusal refusal) {
-            result.complete(new ProposalResult.Refused(refusal));
+        public void rejected(Rejection rejection) {
+            result.complete(new ProposalResult.Rejected(rejection));
         }
 
         /** Empty when there was no result in time. */
         Optional<ProposalResult> await() throws InterruptedException {
             try {
-                return Optional.of(timer.await(result, patience));
+                return Optional.of(timer.await(result, timeout));
             } catch (TimeoutException e) {
                 return Optional.empty();
             } catch (ExecutionException e) {
@@ -141,7 +141,7 @@ public final class Waiters {
 
         /** True while there is more to wait for. */
         private boolean expire() {
-            if (!hasThread && System.nanoTime() - begunNanos > patience.toNanos()) {
+            if (!hasThread && System.nanoTime() - begunNanos > timeout.toNanos()) {
                 result.completeExceptionally(new TimeoutException());
             }
             return !hasThread && !result.isDone();

@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class CurrentReplica implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CurrentReplica.class);
 
-    private static final int MOST_HOLDS = 64;
+    private static final int MAX_HOLDS = 64;
 
-    private final Semaphore holds = new Semaphore(MOST_HOLDS);
+    private final Semaphore holds = new Semaphore(MAX_HOLDS);
     private final DataDirectory data;
     private final EngineConfig config;
     private final Replica.Monitoring monitoring;
@@ -33,7 +33,7 @@ public final class CurrentReplica implements AutoCloseable {
     public CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
         this.config = config;
         this.monitoring = new Replica.Monitoring(damaged, DurationHistogram.ofDisk());
-        this.data = new DataDirectory(config.dataFolder());
+        this.data = new DataDirectory(config.dataDirectory());
         this.current = Replica.open(data.open(), data.library(), config, monitoring);
     }
 
@@ -46,21 +46,24 @@ public final class CurrentReplica implements AutoCloseable {
     }
 
     /** Copies the state into the directory, and returns the log position of the copy. */
-    public LogPosition save(Path folder) {
+    public LogPosition save(Path directory) {
         Replica replica = current;
-        replica.copyTo(folder);
+        replica.copyTo(directory);
         try {
-            return replica.positionOf(folder, data.library(), config);
+            return replica.positionOf(directory, data.library(), config);
         } finally {
-            removeLock(folder);
+            removeLock(directory);
         }
     }
 
-    private static void removeLock(Path folder) {
+    private static void removeLock(Path directory) {
         try {
-            Files.deleteIfExists(folder.resolve("lock.mdb"));
+            Files.deleteIfExists(directory.resolve("lock.mdb"));
         } catch (IOException e) {
-            log.atWarn().setCause(e).addKeyValue("folder", folder).log("failed to delete the lock file of a snapshot");
+            log.atWarn()
+                    .setCause(e)
+                    .addKeyValue("folder", directory)
+                    .log("failed to delete the lock file of a snapshot");
         }
     }
 
@@ -70,7 +73,7 @@ public final class CurrentReplica implements AutoCloseable {
      */
     public synchronized void replace(Path snapshot) {
         Replica old = current;
-        Path fresh = data.newBeside(old.folder());
+        Path fresh = data.newBeside(old.directory());
         Replica opened;
         try {
             data.takeIn(snapshot, fresh);
@@ -82,7 +85,7 @@ public final class CurrentReplica implements AutoCloseable {
         choose(fresh, opened);
         current = opened;
         old.close();
-        discard(old.folder());
+        discard(old.directory());
     }
 
     private void choose(Path fresh, Replica opened) {
@@ -95,17 +98,17 @@ public final class CurrentReplica implements AutoCloseable {
     }
 
     /** Prevents defragmentation until {@link #release}, for a long read of the whole state. */
-    public void hold(Duration patience) {
-        take(1, patience, "the database is being defragmented");
+    public void hold(Duration timeout) {
+        take(1, timeout, "the database is being defragmented");
     }
 
     public void release() {
         holds.release();
     }
 
-    private void take(int count, Duration patience, String why) {
+    private void take(int count, Duration timeout, String why) {
         try {
-            if (!holds.tryAcquire(count, patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!holds.tryAcquire(count, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new StoreException.Occupied(why);
             }
         } catch (InterruptedException e) {
@@ -122,31 +125,31 @@ public final class CurrentReplica implements AutoCloseable {
      * Releases the disk space that compaction freed, while reads and writes continue. Waits for readers of the whole state, which need
      * the old file.
      */
-    public void defragment(Duration patience) {
-        take(MOST_HOLDS, patience, "a snapshot is being saved; defragment after it finishes");
+    public void defragment(Duration timeout) {
+        take(MAX_HOLDS, timeout, "a snapshot is being saved; defragment after it finishes");
         try {
             defragment();
         } finally {
-            holds.release(MOST_HOLDS);
+            holds.release(MAX_HOLDS);
         }
     }
 
     private synchronized void defragment() {
         Replica replica = current;
-        Path before = replica.folder();
+        Path before = replica.directory();
         Path fresh = data.newBeside(before);
         Backend old = replica.defragment(fresh, data.library(), config, data::choose);
         old.close();
         discard(before);
     }
 
-    private static void discard(Path folder) {
+    private static void discard(Path directory) {
         try {
-            Directories.delete(folder);
+            Directories.delete(directory);
         } catch (IOException e) {
             log.atWarn()
                     .setCause(e)
-                    .addKeyValue("folder", folder)
+                    .addKeyValue("folder", directory)
                     .log("failed to delete the old state directory; the next start deletes it");
         }
     }

@@ -31,11 +31,11 @@ final class DataDirectory {
     private final Path library;
     private final Path scratch;
 
-    DataDirectory(Path dataFolder) {
-        states = dataFolder.resolve("state");
+    DataDirectory(Path dataDirectory) {
+        states = dataDirectory.resolve("state");
         current = states.resolve("current");
-        library = dataFolder.resolve("lib");
-        scratch = dataFolder.resolve("scratch");
+        library = dataDirectory.resolve("lib");
+        scratch = dataDirectory.resolve("scratch");
     }
 
     Path library() {
@@ -90,12 +90,12 @@ final class DataDirectory {
     }
 
     /** The size of the database in the directory; 0 if there is none. */
-    static long fileBytes(Path folder) {
+    static long fileBytes(Path directory) {
         try {
-            Path file = folder.resolve(DATA_FILE);
+            Path file = directory.resolve(DATA_FILE);
             return Files.exists(file) ? Files.size(file) : 0;
         } catch (IOException e) {
-            throw BackendException.of(e, folder);
+            throw BackendException.of(e, directory);
         }
     }
 
@@ -112,9 +112,9 @@ final class DataDirectory {
     }
 
     /** Durably makes the directory the current one. */
-    void choose(Path folder) {
+    void choose(Path directory) {
         try {
-            AtomicFile.write(current, folder.getFileName() + "\n", "rw-r--r--");
+            AtomicFile.write(current, directory.getFileName() + "\n", "rw-r--r--");
         } catch (UncheckedIOException e) {
             throw BackendException.of(Objects.requireNonNull(e.getCause()), states);
         }

@@ -50,12 +50,12 @@ public final class Health {
     }
 
     /** Waits for the store to stop. Returns false on timeout. */
-    public boolean awaitStop(Duration patience) throws InterruptedException {
-        return stopped.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    public boolean awaitStop(Duration timeout) throws InterruptedException {
+        return stopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** @throws StoreException.Stopped when not even reads are served */
-    public void refuseReadsIfStopped() {
+    public void rejectReadsIfStopped() {
         String reason = stopReason;
         if (reason != null) {
             throw new StoreException.Stopped(reason);
@@ -66,8 +66,8 @@ public final class Health {
      * @throws StoreException.Stopped if the store serves no requests
      * @throws StoreException.DiskFull if there is no disk space for writes
      */
-    public void refuseWritesUnlessServing() {
-        refuseReadsIfStopped();
+    public void rejectWritesUnlessServing() {
+        rejectReadsIfStopped();
         String reason = hamperedBy;
         if (reason != null) {
             throw new StoreException.DiskFull(reason);

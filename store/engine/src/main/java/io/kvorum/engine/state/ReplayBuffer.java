@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * already has some of them. Bounded: an overflow aborts the copy.
  */
 final class ReplayBuffer {
-    private static final long MOST_BYTES = 128 << 20;
+    private static final long MAX_BYTES = 128 << 20;
     /** This many writes may remain for the final step, which blocks writers. */
     private static final int FEW = 16;
 
@@ -22,7 +22,7 @@ final class ReplayBuffer {
 
     synchronized void add(WriteBatch batch, long batchBytes, AppliedPosition applied) {
         bytes += batchBytes;
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             waiting.clear();
         } else {
             waiting.add(new Missed(batch, batchBytes, applied));
@@ -44,7 +44,7 @@ final class ReplayBuffer {
     }
 
     private synchronized int size() {
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             throw new StoreException.Busy();
         }
         return waiting.size();

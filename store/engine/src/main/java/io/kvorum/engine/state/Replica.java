@@ -46,9 +46,9 @@ public final class Replica implements AutoCloseable {
     private static final long LEAST_MAP_BYTES = 1L << 30;
 
     /** Some CPUs have only 512 GiB of address space. */
-    private static final long MOST_MAP_BYTES = 1L << 37;
+    private static final long MAX_MAP_BYTES = 1L << 37;
 
-    private volatile Path folder;
+    private volatile Path directory;
     private volatile Backend backend;
     private final Consumer<BackendException.Corrupt> damaged;
     private final DurationHistogram commits;
@@ -67,10 +67,10 @@ public final class Replica implements AutoCloseable {
     /** Buffers concurrent writes while the file is copied for defragmentation; otherwise null. */
     private @Nullable ReplayBuffer missed;
 
-    private Replica(Path folder, Backend backend, Mvcc mvcc, Monitoring monitoring) {
+    private Replica(Path directory, Backend backend, Mvcc mvcc, Monitoring monitoring) {
         this.damaged = monitoring.damaged();
         this.commits = monitoring.commits();
-        this.folder = folder;
+        this.directory = directory;
         this.backend = backend;
         this.mvcc = mvcc;
         this.reader = mvcc.reader();
@@ -86,32 +86,32 @@ public final class Replica implements AutoCloseable {
      */
     record Monitoring(Consumer<BackendException.Corrupt> damaged, DurationHistogram commits) {}
 
-    static Replica open(Path folder, Path library, EngineConfig config, Monitoring monitoring) {
-        Backend backend = openBackend(folder, library, config);
+    static Replica open(Path directory, Path library, EngineConfig config, Monitoring monitoring) {
+        Backend backend = openBackend(directory, library, config);
         try (LayeredState state = new LayeredState(Layers.none(), backend::viewOfWriter)) {
-            var replica = new Replica(folder, backend, Mvcc.restore(state), monitoring);
+            var replica = new Replica(directory, backend, Mvcc.restore(state), monitoring);
             ClusterVersion.problemWith(replica.mvcc.clusterVersion()).ifPresent(problem -> {
-                throw new BackendException.Unusable(folder, problem);
+                throw new BackendException.Unusable(directory, problem);
             });
             backend.whenDamaged(monitoring.damaged());
             return replica;
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
             backend.close();
-            throw new BackendException.Corrupt(folder, "a record cannot be read: " + e.getMessage());
+            throw new BackendException.Corrupt(directory, "a record cannot be read: " + e.getMessage());
         } catch (RuntimeException e) {
             backend.close();
             throw e;
         }
     }
 
-    private static Backend openBackend(Path folder, Path library, EngineConfig config) {
-        long mapBytes = mapBytes(config.quotaBytes(), DataDirectory.fileBytes(folder));
-        return Backend.open(new BackendConfig(folder, library, mapBytes, TABLES, config.maxViews()));
+    private static Backend openBackend(Path directory, Path library, EngineConfig config) {
+        long mapBytes = mapBytes(config.quotaBytes(), DataDirectory.fileBytes(directory));
+        return Backend.open(new BackendConfig(directory, library, mapBytes, TABLES, config.maxViews()));
     }
 
     /** A file has to grow before deletions make it smaller, also one that has outgrown a quota set lower since. */
     public static long mapBytes(long quotaBytes, long fileBytes) {
-        long byQuota = 2 * Math.clamp(quotaBytes, LEAST_MAP_BYTES / 2, MOST_MAP_BYTES / 2);
+        long byQuota = 2 * Math.clamp(quotaBytes, LEAST_MAP_BYTES / 2, MAX_MAP_BYTES / 2);
         return Math.max(byQuota, fileBytes + LEAST_MAP_BYTES);
     }
 
@@ -185,10 +185,10 @@ public final class Replica implements AutoCloseable {
         }
 
         /** Returns true if there are changes to flush. */
-        public boolean sweep(int mostEntries) {
+        public boolean sweep(int maxEntries) {
             try (LayeredState state = state()) {
                 Changes changes = new Changes(state);
-                mvcc.sweep(changes, mostEntries);
+                mvcc.sweep(changes, maxEntries);
                 commit(changes, applied);
                 return !changes.isEmpty();
             }
@@ -277,22 +277,22 @@ public final class Replica implements AutoCloseable {
             // Under the write lock: it has a view of the file that must not outlive it.
             write(holder -> {
                 backend = copy;
-                folder = fresh;
+                directory = fresh;
             });
         });
         return old[0];
     }
 
     /** A view for one reader. It includes everything up to the revision that {@link #newest} returned before this call. */
-    public LayeredState state(Duration patience) {
+    public LayeredState state(Duration timeout) {
         Layers now = layers;
-        return new LayeredState(now, () -> backend.view(patience));
+        return new LayeredState(now, () -> backend.view(timeout));
     }
 
     /** A view of the file that includes everything applied so far. */
-    public ReadView fileView(Duration patience) {
+    public ReadView fileView(Duration timeout) {
         flush();
-        return backend.view(patience);
+        return backend.view(timeout);
     }
 
     /**
@@ -300,13 +300,13 @@ public final class Replica implements AutoCloseable {
      *
      * @return the key to continue from; null at the end of the table
      */
-    public @Nullable Bytes scrub(Table table, Bytes from, long mostBytes, Duration patience) {
+    public @Nullable Bytes scrub(Table table, Bytes from, long maxBytes, Duration timeout) {
         Bytes[] next = {null};
         long[] bytes = {0};
-        try (ReadView view = backend.view(patience)) {
+        try (ReadView view = backend.view(timeout)) {
             view.scan(table.text(), from, (key, value) -> {
                 bytes[0] += key.length() + value.length();
-                next[0] = bytes[0] > mostBytes && !key.equals(from) ? key : null;
+                next[0] = bytes[0] > maxBytes && !key.equals(from) ? key : null;
                 return next[0] == null;
             });
         }
@@ -352,8 +352,8 @@ public final class Replica implements AutoCloseable {
         return layers.bytes();
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /** Includes everything applied so far. */

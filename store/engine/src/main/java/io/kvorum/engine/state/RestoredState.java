@@ -32,15 +32,15 @@ public final class RestoredState implements AutoCloseable {
     /**
      * Starts an empty state.
      *
-     * @param dataFolder as in {@code EngineConfig.dataFolder}
+     * @param dataDirectory as in {@code EngineConfig.dataFolder}
      * @param contentBytes about how much it will hold
      */
-    public static RestoredState create(Path dataFolder, long contentBytes) {
-        DataDirectory data = new DataDirectory(dataFolder);
-        Path folder = data.open();
+    public static RestoredState create(Path dataDirectory, long contentBytes) {
+        DataDirectory data = new DataDirectory(dataDirectory);
+        Path directory = data.open();
         long mapBytes = Math.max(LEAST_MAP_BYTES, MAP_BYTES_A_BYTE * contentBytes);
         var tables = Arrays.stream(Table.values()).map(Table::text).toList();
-        return new RestoredState(Backend.open(new BackendConfig(folder, data.library(), mapBytes, tables, 4)));
+        return new RestoredState(Backend.open(new BackendConfig(directory, data.library(), mapBytes, tables, 4)));
     }
 
     public void put(Table table, Bytes key, Bytes value) {

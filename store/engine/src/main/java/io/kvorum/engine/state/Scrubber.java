@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class Scrubber implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
     private static final long BYTES_A_PIECE = 1 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final CurrentReplica currentReplica;
     private final Pauses pauses;
@@ -70,7 +70,7 @@ public final class Scrubber implements AutoCloseable {
 
     private @Nullable Bytes piece(Table table, Bytes from) {
         try {
-            return currentReplica.get().scrub(table, from, BYTES_A_PIECE, PATIENCE);
+            return currentReplica.get().scrub(table, from, BYTES_A_PIECE, TIMEOUT);
         } catch (BackendException.Closed | BackendException.TooManyViews e) {
             return from; // the replica was replaced or is busy: retry
         }

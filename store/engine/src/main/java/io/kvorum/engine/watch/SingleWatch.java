@@ -37,8 +37,8 @@ public final class SingleWatch implements WatchStream, WatchSignal {
     }
 
     @Override
-    public Optional<WatchBatch> next(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public Optional<WatchBatch> next(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             Optional<WatchBatch> handed = takeHanded(deadline);
             if (handed.isPresent()) {
@@ -58,14 +58,14 @@ public final class SingleWatch implements WatchStream, WatchSignal {
     private Optional<WatchBatch> takeHanded(long deadline) throws InterruptedException {
         hub.lock().lock();
         try {
-            refuseIfOver();
+            rejectIfOver();
             while (watcher.isIdle()) {
                 long left = deadline - System.nanoTime();
                 if (left <= 0) {
                     break;
                 }
                 signal.awaitNanos(left);
-                refuseIfOver();
+                rejectIfOver();
             }
             return watcher.take();
         } finally {
@@ -73,8 +73,8 @@ public final class SingleWatch implements WatchStream, WatchSignal {
         }
     }
 
-    private void refuseIfOver() {
-        hub.health().refuseReadsIfStopped();
+    private void rejectIfOver() {
+        hub.health().rejectReadsIfStopped();
         if (watcher.isClosed()) {
             throw new StoreException.Stopped("the watch is closed");
         }

@@ -22,7 +22,7 @@ public final class WatchGroup<T> implements Watches<T> {
     private static final int TAKEN_AT_ONCE = 64;
 
     /** References to events, not their bytes; beyond this, watches read the history again instead. */
-    private static final int MOST_WAITING_EVENTS = 100_000;
+    private static final int MAX_WAITING_EVENTS = 100_000;
 
     private final WatchHub hub;
     private final Consumer<WatchRequest> check;
@@ -68,7 +68,7 @@ public final class WatchGroup<T> implements Watches<T> {
 
         @Override
         public boolean hasRoom() {
-            return waitingEvents < MOST_WAITING_EVENTS;
+            return waitingEvents < MAX_WAITING_EVENTS;
         }
 
         @Override
@@ -161,8 +161,8 @@ public final class WatchGroup<T> implements Watches<T> {
     }
 
     @Override
-    public Optional<WatchUpdate<T>> next(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public Optional<WatchUpdate<T>> next(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         do {
             while (!taken.isEmpty()) {
                 Taken<T> next = taken.remove();
@@ -180,14 +180,14 @@ public final class WatchGroup<T> implements Watches<T> {
     private boolean takeTurns(long deadline) throws InterruptedException {
         hub.lock().lock();
         try {
-            refuseIfOver();
+            rejectIfOver();
             while (ready.isEmpty()) {
                 long left = deadline - System.nanoTime();
                 if (left <= 0) {
                     return false;
                 }
                 signal.awaitNanos(left);
-                refuseIfOver();
+                rejectIfOver();
             }
             for (int i = Math.min(TAKEN_AT_ONCE, ready.size()); i > 0; i--) {
                 ready.remove().takeTurn();
@@ -198,8 +198,8 @@ public final class WatchGroup<T> implements Watches<T> {
         }
     }
 
-    private void refuseIfOver() {
-        hub.health().refuseReadsIfStopped();
+    private void rejectIfOver() {
+        hub.health().rejectReadsIfStopped();
         if (isClosed) {
             throw new StoreException.Stopped("the watches are closed");
         }

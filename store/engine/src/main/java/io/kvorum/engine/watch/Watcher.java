@@ -28,10 +28,10 @@ import java.util.Optional;
  * </pre>
  */
 final class Watcher {
-    private static final int MOST_WAITING_EVENTS = 1024;
-    private static final long MOST_WAITING_BYTES = 1 << 20;
-    private static final long MOST_BYTES_A_BATCH = 1 << 20;
-    private static final Duration VIEW_PATIENCE = Duration.ofSeconds(1);
+    private static final int MAX_WAITING_EVENTS = 1024;
+    private static final long MAX_WAITING_BYTES = 1 << 20;
+    private static final long MAX_BYTES_A_BATCH = 1 << 20;
+    private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(1);
 
     private final WatchHub hub;
     private final WatchRequest request;
@@ -76,7 +76,7 @@ final class Watcher {
         if (isLagging || revision.value() < next) {
             return;
         }
-        if (waiting.size() >= MOST_WAITING_EVENTS || waitingBytes >= MOST_WAITING_BYTES || !inbox.hasRoom()) {
+        if (waiting.size() >= MAX_WAITING_EVENTS || waitingBytes >= MAX_WAITING_BYTES || !inbox.hasRoom()) {
             lagFrom(
                     waiting.isEmpty()
                             ? revision.value()
@@ -146,7 +146,7 @@ final class Watcher {
         Revision upTo = hub.newest();
         while (!waiting.isEmpty()) {
             Revision revision = waiting.getFirst().revision();
-            if (bytes >= MOST_BYTES_A_BATCH && !revision.equals(upTo)) {
+            if (bytes >= MAX_BYTES_A_BATCH && !revision.equals(upTo)) {
                 break;
             }
             Event event = waiting.removeFirst().event();
@@ -196,14 +196,14 @@ final class Watcher {
         } finally {
             hub.lock().unlock();
         }
-        refuseCompacted(from, replica);
+        rejectCompacted(from, replica);
         Optional<HistoryReader.Chapter> chapter =
                 hub.recent(from).map(pages -> matching(pages, newest)).or(() -> fromDisk(from, newest, replica));
-        refuseCompacted(from, replica);
+        rejectCompacted(from, replica);
         return chapter.flatMap(read -> advance(read, from, replica));
     }
 
-    private static void refuseCompacted(long from, Replica replica) {
+    private static void rejectCompacted(long from, Replica replica) {
         Revision compacted = replica.compacted();
         if (from < compacted.value()) {
             throw new StoreException.Compacted(compacted);
@@ -222,7 +222,7 @@ final class Watcher {
                 }
             }
             upTo = page.revision();
-            if (bytes >= MOST_BYTES_A_BATCH) {
+            if (bytes >= MAX_BYTES_A_BATCH) {
                 break;
             }
         }
@@ -230,8 +230,8 @@ final class Watcher {
     }
 
     private Optional<HistoryReader.Chapter> fromDisk(long from, Revision newest, Replica replica) {
-        try (LayeredState state = replica.state(VIEW_PATIENCE)) {
-            return Optional.of(replica.reader().events(range(), new Revision(from), newest, MOST_BYTES_A_BATCH, state));
+        try (LayeredState state = replica.state(VIEW_TIMEOUT)) {
+            return Optional.of(replica.reader().events(range(), new Revision(from), newest, MAX_BYTES_A_BATCH, state));
         } catch (BackendException.Closed | BackendException.TooManyViews e) {
             // The state was just replaced, or there are too many readers: retry.
             return Optional.empty();
@@ -271,7 +271,7 @@ final class Watcher {
     private List<Event> withPrevious(List<Event> events) {
         Replica replica = hub.replica();
         var budget = new ReadBudget();
-        try (LayeredState state = replica.state(VIEW_PATIENCE)) {
+        try (LayeredState state = replica.state(VIEW_TIMEOUT)) {
             return events.stream()
                     .map(event -> isComplete(event) ? event : withPrevious(event, replica, state))
                     .map(event -> charged(event, budget))

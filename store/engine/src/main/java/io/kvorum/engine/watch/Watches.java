@@ -19,7 +19,7 @@ public interface Watches<T> extends AutoCloseable {
      * @return empty on timeout
      * @throws io.kvorum.store.StoreException.Stopped if the store stops or the group is closed
      */
-    Optional<WatchUpdate<T>> next(Duration patience) throws InterruptedException;
+    Optional<WatchUpdate<T>> next(Duration timeout) throws InterruptedException;
 
     /** Closes all of them, and wakes the reader. */
     @Override

@@ -34,17 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LeasesTest {
     private static final LeaseId LEASE = new LeaseId(7);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicLong time = new AtomicLong(1);
     private EmbeddedStore store;
 
     @BeforeEach
     void open() {
-        store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system(), time::get);
+        store = EmbeddedStore.open(
+                EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system(), time::get);
         awaitLead();
     }
 
@@ -56,7 +57,7 @@ class LeasesTest {
                 lead.complete(fence);
             }
         });
-        lead.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        lead.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     @AfterEach
@@ -90,7 +91,7 @@ class LeasesTest {
     void aLeaseLivesAtLeastOneAndAHalfElections() {
         store.close();
         store = EmbeddedStore.open(
-                EngineConfig.in(folder), electing(Duration.ofSeconds(5)), InstantSource.system(), time::get);
+                EngineConfig.in(directory), electing(Duration.ofSeconds(5)), InstantSource.system(), time::get);
 
         assertThat(store.leases().grant(LEASE, 1, AuthCheck.ANYONE)).isEqualTo(8);
         assertThat(store.leases().grant(new LeaseId(8), 9, AuthCheck.ANYONE)).isEqualTo(9);
@@ -137,7 +138,7 @@ class LeasesTest {
     @Test
     void deposedLeaderThatHasNotNoticedRenewsThroughTheLog() {
         store.close();
-        store = EmbeddedStore.open(EngineConfig.in(folder), losingItsLead(), InstantSource.system(), time::get);
+        store = EmbeddedStore.open(EngineConfig.in(directory), losingItsLead(), InstantSource.system(), time::get);
         store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
         await(() -> store.leases().state(LEASE).remainingSeconds() >= 30);
 
@@ -184,7 +185,7 @@ class LeasesTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
             Thread.onSpinWait();

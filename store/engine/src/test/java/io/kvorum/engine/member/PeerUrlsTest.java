@@ -34,7 +34,7 @@ class PeerUrlsTest {
     void everyUrlMustBeValidForEtcd(String url) {
         for (List<String> urls : List.of(List.of(url), List.of("https://10.0.0.2:2380", url))) {
             assertThatThrownBy(() -> PeerUrls.address(urls))
-                    .isInstanceOf(StoreException.MembersRefused.class)
+                    .isInstanceOf(StoreException.MembersRejected.class)
                     .hasMessageContaining("the form https://");
         }
     }

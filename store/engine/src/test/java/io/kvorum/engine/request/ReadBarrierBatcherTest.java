@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadBarrierBatcherTest {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofMillis(50);
+    private static final Duration TIMEOUT = Duration.ofMillis(50);
 
     private final CountDownLatch leaderAnswers = new CountDownLatch(1);
     private final ReadBarrierBatcher rounds =
@@ -46,16 +46,16 @@ class ReadBarrierBatcherTest {
     void slowReadStopsWaitingForALostLeader() {
         long begun = System.nanoTime();
 
-        assertThatThrownBy(() -> rounds.await(PATIENCE, () -> true)).isInstanceOf(StoreException.NoQuorum.class);
+        assertThatThrownBy(() -> rounds.await(TIMEOUT, () -> true)).isInstanceOf(StoreException.NoQuorum.class);
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isBetween(PATIENCE, DEADLINE.dividedBy(2));
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isBetween(TIMEOUT, DEADLINE.dividedBy(2));
     }
 
     @Test
     void slowReadKeepsWaitingForALiveLeader() {
         var looks = new AtomicInteger();
 
-        rounds.await(PATIENCE, () -> {
+        rounds.await(TIMEOUT, () -> {
             if (looks.incrementAndGet() == 3) {
                 leaderAnswers.countDown();
             }

@@ -36,10 +36,10 @@ class WatchGroupTest {
     /** Small enough that lagging watches must read from disk. */
     private static final long LITTLE = 20_000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Records the updates that the reader of a group received, per watch. */
     private static final class Reader {
@@ -59,8 +59,8 @@ class WatchGroupTest {
         }
 
         /** Returns true if there was an update. */
-        boolean read(Duration patience) throws InterruptedException {
-            Optional<WatchUpdate<String>> news = group.next(patience);
+        boolean read(Duration timeout) throws InterruptedException {
+            Optional<WatchUpdate<String>> news = group.next(timeout);
             news.ifPresent(this::note);
             return news.isPresent();
         }
@@ -85,7 +85,7 @@ class WatchGroupTest {
         }
 
         void readUntil(java.util.function.BooleanSupplier isEnough) throws InterruptedException {
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (!isEnough.getAsBoolean()) {
                 assertThat(System.nanoTime()).as("in time; heard %s", heard).isLessThan(deadline);
                 read(Duration.ofMillis(100));
@@ -95,7 +95,7 @@ class WatchGroupTest {
 
     @Test
     void eachWatchReceivesItsOwnRangeWithItsOptions() throws Exception {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             Reader reader = new Reader(script);
             reader.open("all", "k", 0);
             reader.open("previous", "k1", 0);
@@ -114,7 +114,7 @@ class WatchGroupTest {
 
     @Test
     void aWatchThatReadsALongHistoryDoesNotKeepTheOthersWaiting() throws Exception {
-        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withHistoryBytes(LITTLE))) {
             String value = "x".repeat(400_000);
             for (int i = 0; i < 30; i++) {
                 script.put("k" + i, value);
@@ -132,7 +132,7 @@ class WatchGroupTest {
 
     @Test
     void whatDoesNotFitIntoMemoryIsReadFromTheHistoryInstead() throws Exception {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             Reader reader = new Reader(script);
             int watches = 500;
             int changes = 250;
@@ -152,7 +152,7 @@ class WatchGroupTest {
 
     @Test
     void compactedWatchIsReportedAndTheOthersContinue() throws Exception {
-        try (TestStore script = TestStore.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withHistoryBytes(LITTLE))) {
             Reader reader = new Reader(script);
             reader.open("behind", "k", 0);
             reader.open("idle", "n", 0);
@@ -170,7 +170,7 @@ class WatchGroupTest {
 
     @Test
     void progressRequestReturnsTheWatchRevision() throws Exception {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             Reader reader = new Reader(script);
             OpenWatch watch = reader.open("quiet", "k", 0);
             Revision newest = script.put("other", "1");
@@ -184,7 +184,7 @@ class WatchGroupTest {
 
     @Test
     void closedWatchDeliversNothing() throws Exception {
-        try (TestStore script = TestStore.in(folder)) {
+        try (TestStore script = TestStore.in(directory)) {
             Reader reader = new Reader(script);
             reader.open("closed", "k", 0).close();
             reader.open("open", "k", 0);
@@ -197,7 +197,7 @@ class WatchGroupTest {
 
     @Test
     void closingTheStoreOrTheGroupWakesItsReader() throws Exception {
-        TestStore script = TestStore.in(folder);
+        TestStore script = TestStore.in(directory);
         WatchGroup<String> watches = script.store().watches();
         WatchGroup<String> closed = script.store().watches();
         watches.open(new WatchRequest(KeyRange.all(), Revision.ZERO, false), "one");
@@ -218,7 +218,7 @@ class WatchGroupTest {
     @ValueSource(longs = {1, 2, 3})
     void everyWatchSeesEveryEventOfItsRangeOnceAndInOrder(long seed) throws Exception {
         Random random = new Random(seed);
-        EngineConfig config = EngineConfig.in(folder).withHistoryBytes(LITTLE);
+        EngineConfig config = EngineConfig.in(directory).withHistoryBytes(LITTLE);
         try (TestStore script = TestStore.with(config);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Reader reader = new Reader(script);

@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
-    private final Path folder;
+    private final Path directory;
     private final Consumer<StoredEntry> found;
     private long lastBatch;
 
-    LogRecovery(Path folder, Consumer<StoredEntry> found) {
-        this.folder = folder;
+    LogRecovery(Path directory, Consumer<StoredEntry> found) {
+        this.directory = directory;
         this.found = found;
     }
 
@@ -66,13 +66,13 @@ final class LogRecovery {
 
     private List<Headed> headers() throws IOException {
         List<Headed> headers = new ArrayList<>();
-        try (var files = Files.newDirectoryStream(folder)) {
+        try (var files = Files.newDirectoryStream(directory)) {
             for (Path path : files) {
                 String name = path.getFileName().toString();
                 if (name.endsWith(".log.new")) {
                     Files.delete(path);
                 } else if (name.endsWith(".log")) {
-                    headers.add(new Headed(path, headerOf(folder, path)));
+                    headers.add(new Headed(path, headerOf(directory, path)));
                 }
             }
         }
@@ -80,13 +80,13 @@ final class LogRecovery {
         return headers;
     }
 
-    private static SegmentHeader headerOf(Path folder, Path path) throws IOException {
+    private static SegmentHeader headerOf(Path directory, Path path) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.SIZE);
         try (var in = FileChannel.open(path, StandardOpenOption.READ)) {
             while (bytes.hasRemaining() && in.read(bytes) >= 0) {}
         }
         SegmentHeader header = SegmentHeader.read(bytes.flip());
-        if (header == null || !Segment.pathOf(folder, header.firstIndex()).equals(path)) {
+        if (header == null || !Segment.pathOf(directory, header.firstIndex()).equals(path)) {
             throw new LogCorrupt(path, 0, "its header is damaged");
         }
         return header;

@@ -36,8 +36,8 @@ final class Segment implements Closeable {
         this.allocated = channel.size();
     }
 
-    static Path pathOf(Path folder, long firstIndex) {
-        return folder.resolve("%020d.log".formatted(firstIndex));
+    static Path pathOf(Path directory, long firstIndex) {
+        return directory.resolve("%020d.log".formatted(firstIndex));
     }
 
     static Segment open(Path path, SegmentHeader header) throws IOException {
@@ -45,9 +45,9 @@ final class Segment implements Closeable {
     }
 
     /** Creates the file under a temporary name, so that a segment with its final name always has a header. */
-    static Segment create(Path folder, SegmentHeader header) throws IOException {
-        Path path = pathOf(folder, header.firstIndex());
-        Path unborn = folder.resolve(path.getFileName() + ".new");
+    static Segment create(Path directory, SegmentHeader header) throws IOException {
+        Path path = pathOf(directory, header.firstIndex());
+        Path unborn = directory.resolve(path.getFileName() + ".new");
         try (var out = FileChannel.open(
                 unborn, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             writeFully(out, header.encoded(), 0);

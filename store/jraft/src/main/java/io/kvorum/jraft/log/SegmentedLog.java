@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentedLog implements Closeable {
     private static final int KEPT_BUFFER = 1 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final LogSizes sizes;
     private final DiskFullListener watch;
     /** Guards the index of segments and entries; never held across I/O. */
@@ -42,9 +42,9 @@ public final class SegmentedLog implements Closeable {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
     private @Nullable IOException broken;
 
-    private SegmentedLog(Path folder, LogSizes sizes, DiskFullListener watch) {
+    private SegmentedLog(Path directory, LogSizes sizes, DiskFullListener watch) {
         this.watch = watch;
-        this.folder = folder;
+        this.directory = directory;
         this.sizes = sizes;
     }
 
@@ -55,16 +55,17 @@ public final class SegmentedLog implements Closeable {
      * @throws LogCorrupt if the files have damage that a crash cannot explain
      * @throws UncheckedIOException if the files cannot be read or written
      */
-    public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found) {
-        return open(folder, sizes, found, DiskFullListener.NONE);
+    public static SegmentedLog open(Path directory, LogSizes sizes, Consumer<StoredEntry> found) {
+        return open(directory, sizes, found, DiskFullListener.NONE);
     }
 
     /** @param watch decides what to do when the disk is full */
-    public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found, DiskFullListener watch) {
-        var log = new SegmentedLog(folder, sizes, watch);
+    public static SegmentedLog open(
+            Path directory, LogSizes sizes, Consumer<StoredEntry> found, DiskFullListener watch) {
+        var log = new SegmentedLog(directory, sizes, watch);
         try {
-            Files.createDirectories(folder);
-            var recovery = new LogRecovery(folder, found);
+            Files.createDirectories(directory);
+            var recovery = new LogRecovery(directory, found);
             for (Segment segment : recovery.recover()) {
                 log.segments.put(segment.firstIndex(), segment);
             }
@@ -73,7 +74,7 @@ public final class SegmentedLog implements Closeable {
                 log.addSegment(1, false);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("could not open the Raft log in " + folder, e);
+            throw new UncheckedIOException("could not open the Raft log in " + directory, e);
         }
         log.firstIndex = log.segments.firstKey();
         return log;
@@ -124,9 +125,11 @@ public final class SegmentedLog implements Closeable {
             if (place(index) == null) {
                 return null; // truncated since
             }
-            throw new UncheckedIOException("could not read entry %d of the Raft log in %s".formatted(index, folder), e);
+            throw new UncheckedIOException(
+                    "could not read entry %d of the Raft log in %s".formatted(index, directory), e);
         } catch (IOException e) {
-            throw new UncheckedIOException("could not read entry %d of the Raft log in %s".formatted(index, folder), e);
+            throw new UncheckedIOException(
+                    "could not read entry %d of the Raft log in %s".formatted(index, directory), e);
         }
     }
 
@@ -254,7 +257,7 @@ public final class SegmentedLog implements Closeable {
                 segments.lastEntry().getValue().forgetAfter(lastKept);
             });
             gone.forEach(Segment::delete);
-            Directories.sync(folder);
+            Directories.sync(directory);
             segments.lastEntry().getValue().cutTail();
         });
     }
@@ -272,12 +275,12 @@ public final class SegmentedLog implements Closeable {
                     segment.delete();
                 }
             }
-            Directories.sync(folder);
+            Directories.sync(directory);
         });
     }
 
     private Segment addSegment(long first, boolean voidsEarlier) throws IOException {
-        Segment segment = Segment.create(folder, new SegmentHeader(first, ++lastBatch, voidsEarlier));
+        Segment segment = Segment.create(directory, new SegmentHeader(first, ++lastBatch, voidsEarlier));
         locked(() -> {
             if (voidsEarlier) {
                 segments.clear();
@@ -295,7 +298,8 @@ public final class SegmentedLog implements Closeable {
     private void changing(String what, Change change) {
         if (broken != null) {
             throw new UncheckedIOException(
-                    "the Raft log in %s failed earlier and rejects writes until the server restarts".formatted(folder),
+                    "the Raft log in %s failed earlier and rejects writes until the server restarts"
+                            .formatted(directory),
                     broken);
         }
         try {
@@ -303,7 +307,7 @@ public final class SegmentedLog implements Closeable {
         } catch (IOException e) {
             // After a failed sync, the content on disk is unknown until it is read again at startup.
             broken = e;
-            throw new UncheckedIOException("could not %s the Raft log in %s".formatted(what, folder), e);
+            throw new UncheckedIOException("could not %s the Raft log in %s".formatted(what, directory), e);
         }
     }
 

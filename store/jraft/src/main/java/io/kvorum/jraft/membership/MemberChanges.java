@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberChanges {
     /** The limit on pending changes that were forwarded to this member. Further senders must retry. */
-    private static final int MOST_HANDED_ON = 64;
+    private static final int MAX_HANDED_ON = 64;
 
     /** Added to the sender's timeout, so that the leader's own error arrives. */
     private static final Duration GRACE = Duration.ofMillis(200);
@@ -47,7 +47,7 @@ public final class MemberChanges {
     private final PeerClient client;
     private final Supplier<@Nullable PeerId> leader;
     private final Consumer<PeerId> farewell;
-    private final Semaphore handedOn = new Semaphore(MOST_HANDED_ON);
+    private final Semaphore handedOn = new Semaphore(MAX_HANDED_ON);
 
     public MemberChanges(
             Node node,
@@ -160,7 +160,7 @@ public final class MemberChanges {
             return answer(Outcome.NOT_LEADER, "there is no leader; check that a majority of the members is running");
         }
         Deadline once = deadline.atMost(ONE_ASK);
-        act.setPatienceMillis(Math.max(1, once.remaining().toMillis()));
+        act.setTimeoutMillis(Math.max(1, once.remaining().toMillis()));
         Duration wait = once.remaining().plus(GRACE);
         try {
             return answer(client.ask(asked, act.build(), wait).get(wait.toMillis(), TimeUnit.MILLISECONDS), deadline);
@@ -207,7 +207,7 @@ public final class MemberChanges {
             reply.accept(answer(Outcome.NOT_LEADER, "too many membership changes are queued at the leader"));
             return;
         }
-        Deadline deadline = Deadline.in(Duration.ofMillis(request.getPatienceMillis()));
+        Deadline deadline = Deadline.in(Duration.ofMillis(request.getTimeoutMillis()));
         Thread.ofVirtual().name("members-change").start(() -> {
             try {
                 reply.accept(here(request, deadline));

@@ -45,7 +45,7 @@ public final class PeerDiscovery {
      * A learner is briefly not a member during its promotion, and for longer if the leader fails then. A voter is absent only if it was
      * removed.
      */
-    private static final Duration LEARNER_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(15);
 
     private final Node node;
     private final Member self;
@@ -210,7 +210,7 @@ public final class PeerDiscovery {
         }
         LOG.atInfo().addKeyValue("members", news).log("member addresses changed");
         executor.execute(() -> {
-            via.dialAnew(news);
+            via.dialAgain(news);
             for (Member member : memberships.latest().orElse(List.of())) {
                 PeerId peer = PeerName.of(member);
                 if (!member.id().equals(self.id()) && via.checkConnection(peer.getEndpoint(), true)) {
@@ -239,7 +239,7 @@ public final class PeerDiscovery {
         boolean hasVoted = !before.get().isLearner();
         long now = System.nanoTime();
         strangerSince.compareAndSet(0, now);
-        if (hasVoted || now - strangerSince.get() > LEARNER_PATIENCE.toNanos()) {
+        if (hasVoted || now - strangerSince.get() > LEARNER_TIMEOUT.toNanos()) {
             removed.run();
         }
     }

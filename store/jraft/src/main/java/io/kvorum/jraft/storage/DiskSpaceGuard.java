@@ -30,7 +30,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
     private static final long SNAPSHOT_BYTES = 4L << 20;
     private static final long VOTE_BYTES = 256L << 10;
 
-    private final Path folder;
+    private final Path directory;
     private final Path reserve;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Runnable onShortage;
@@ -43,10 +43,10 @@ public final class DiskSpaceGuard implements DiskFullListener {
     private volatile Runnable retry = () -> {};
 
     /** @param onShortage must not block */
-    public DiskSpaceGuard(Path folder, Runnable onShortage, ScheduledExecutorService timers) {
+    public DiskSpaceGuard(Path directory, Runnable onShortage, ScheduledExecutorService timers) {
         this.timers = timers;
-        this.folder = folder;
-        this.reserve = folder.resolve("reserve");
+        this.directory = directory;
+        this.reserve = directory.resolve("reserve");
         this.onShortage = onShortage;
     }
 
@@ -125,10 +125,10 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     private void reportShortage(IOException failure) {
         if (shortage == null) {
-            shortage =
-                    "the disk of %s is full; free some space, and this member resumes automatically".formatted(folder);
+            shortage = "the disk of %s is full; free some space, and this member resumes automatically"
+                    .formatted(directory);
             LOG.atError()
-                    .addKeyValue("folder", folder)
+                    .addKeyValue("folder", directory)
                     .addKeyValue("reason", failure.getMessage())
                     .log("no disk space for the Raft log; waiting for free space");
         }
@@ -137,7 +137,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
     @Override
     public void roomAgain() {
         shortage = null;
-        LOG.atInfo().addKeyValue("folder", folder).log("disk space for the Raft log is available again");
+        LOG.atInfo().addKeyValue("folder", directory).log("disk space for the Raft log is available again");
         keepReserve();
     }
 
@@ -158,7 +158,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
         while (usable() < bytes + SNAPSHOT_BYTES) {
             if (stateTrouble == null) {
                 LOG.atError()
-                        .addKeyValue("folder", folder)
+                        .addKeyValue("folder", directory)
                         .addKeyValue("bytes", bytes)
                         .addKeyValue("bytes-left", usable())
                         .log("the leader's snapshot does not fit on the disk; free some space");
@@ -166,7 +166,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
             stateTrouble =
                     ("the disk of %s has %d MiB free and the leader's snapshot needs %d MiB; free some space, and "
                                     + "this member resumes automatically")
-                            .formatted(folder, usable() >> 20, (bytes + SNAPSHOT_BYTES) >> 20);
+                            .formatted(directory, usable() >> 20, (bytes + SNAPSHOT_BYTES) >> 20);
             if (end.isOver() || closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
                 return false;
             }
@@ -189,7 +189,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
         try {
             FileStore known = disk;
             if (known == null) {
-                known = Files.getFileStore(folder); // parses the mount table
+                known = Files.getFileStore(directory); // parses the mount table
                 disk = known;
             }
             return known.getUsableSpace();

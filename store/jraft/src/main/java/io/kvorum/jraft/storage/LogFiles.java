@@ -37,7 +37,7 @@ public final class LogFiles implements LogStorage {
     /** JRaft reads an entry after releasing the lock under which it checked the index, and stops if the entry is missing. */
     private static final Duration TRUNCATION_DELAY = Duration.ofSeconds(5);
 
-    private final Path folder;
+    private final Path directory;
     private final ScheduledExecutorService timers;
     private final MembershipHistory memberships;
     private final Runnable membersSeen;
@@ -51,7 +51,7 @@ public final class LogFiles implements LogStorage {
      * @param membersSeen is called when an entry that changes the members was written
      */
     public LogFiles(
-            Path folder,
+            Path directory,
             MembershipHistory memberships,
             Runnable membersSeen,
             Consumer<RuntimeException> failed,
@@ -59,7 +59,7 @@ public final class LogFiles implements LogStorage {
             ScheduledExecutorService timers) {
         this.timers = timers;
         this.watch = watch;
-        this.folder = folder;
+        this.directory = directory;
         this.memberships = memberships;
         this.membersSeen = membersSeen;
         this.failed = failed;
@@ -68,7 +68,7 @@ public final class LogFiles implements LogStorage {
     /** Reads the files. Runs before JRaft starts, because they may contain this member's name. */
     public void open() {
         log = SegmentedLog.open(
-                folder,
+                directory,
                 LogSizes.DEFAULT,
                 found -> {
                     recovered.add(found);
@@ -102,7 +102,7 @@ public final class LogFiles implements LogStorage {
 
     private SegmentedLog log() {
         if (log == null) {
-            throw new IllegalStateException("the Raft log in %s is not open".formatted(folder));
+            throw new IllegalStateException("the Raft log in %s is not open".formatted(directory));
         }
         return log;
     }

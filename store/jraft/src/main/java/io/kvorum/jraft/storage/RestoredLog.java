@@ -24,12 +24,12 @@ public final class RestoredLog {
     /**
      * Creates and syncs the files.
      *
-     * @param folder as in {@code JRaftLogConfig.folder}; must be empty or missing
+     * @param directory as in {@code JRaftLogConfig.folder}; must be empty or missing
      * @param only the only member of the new cluster
      * @throws LogUnusable on an I/O error
      */
-    public static void create(Path folder, Member only, LogPosition position) {
-        Path snapshots = folder.resolve("snapshot");
+    public static void create(Path directory, Member only, LogPosition position) {
+        Path snapshots = directory.resolve("snapshot");
         Path snapshot = snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + position.index());
         try {
             Files.createDirectories(snapshot);
@@ -50,9 +50,9 @@ public final class RestoredLog {
             Directories.sync(meta);
             Directories.sync(snapshot);
             Directories.sync(snapshots);
-            Directories.sync(folder);
+            Directories.sync(directory);
         } catch (IOException e) {
-            throw new LogUnusable("could not create the Raft log in %s: %s".formatted(folder, e.getMessage()), e);
+            throw new LogUnusable("could not create the Raft log in %s: %s".formatted(directory, e.getMessage()), e);
         }
     }
 }

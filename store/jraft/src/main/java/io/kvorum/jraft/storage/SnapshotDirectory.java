@@ -69,11 +69,11 @@ public final class SnapshotDirectory extends LocalSnapshotStorage {
     }
 
     /** The metadata of the newest snapshot, read without opening it; empty if there is none. */
-    public static Optional<SnapshotMeta> newest(Path folder, RaftOptions options) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    public static Optional<SnapshotMeta> newest(Path directory, RaftOptions options) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return Optional.empty();
         }
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             Optional<Path> newest = files.filter(
                             path -> path.getFileName().toString().startsWith(Snapshot.JRAFT_SNAPSHOT_PREFIX))
                     .max(Comparator.comparingLong(SnapshotDirectory::indexOf));

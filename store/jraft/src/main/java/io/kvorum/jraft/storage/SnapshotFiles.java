@@ -10,8 +10,8 @@ import java.io.IOException;
 final class SnapshotFiles extends LocalSnapshotWriter {
     private final DiskFullListener room;
 
-    SnapshotFiles(String folder, LocalSnapshotStorage storage, RaftOptions options, DiskFullListener room) {
-        super(folder, storage, options);
+    SnapshotFiles(String directory, LocalSnapshotStorage storage, RaftOptions options, DiskFullListener room) {
+        super(directory, storage, options);
         this.room = room;
     }
 

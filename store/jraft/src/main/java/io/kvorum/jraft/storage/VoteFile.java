@@ -33,8 +33,8 @@ final class VoteFile implements RaftMetaStorage {
     private PeerId votedFor = PeerId.emptyPeer();
     private boolean isSaved = true;
 
-    VoteFile(String folder, DiskSpaceGuard room) {
-        this.file = Path.of(folder, NAME);
+    VoteFile(String directory, DiskSpaceGuard room) {
+        this.file = Path.of(directory, NAME);
         this.room = room;
         room.whenVoteIsRetried(this::retry);
     }

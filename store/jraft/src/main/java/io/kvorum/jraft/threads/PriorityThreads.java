@@ -63,8 +63,8 @@ public final class PriorityThreads {
     private static void raiseSelf(Calls calls) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment usualPriority = arena.allocate(ValueLayout.JAVA_INT);
-            int refused = (int) calls.setScheduler().invokeExact(SELF, USUAL_BUT_NOT_INHERITED, usualPriority);
-            if (refused == 0) {
+            int rejected = (int) calls.setScheduler().invokeExact(SELF, USUAL_BUT_NOT_INHERITED, usualPriority);
+            if (rejected == 0) {
                 int _ = (int) calls.setPriority().invokeExact(BY_THREAD, SELF, NICENESS);
             }
         } catch (Throwable e) {

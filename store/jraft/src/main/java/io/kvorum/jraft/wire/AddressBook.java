@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AddressBook {
     private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
-    private static final int MOST_OF_ONE = 3;
+    private static final int MAX_OF_ONE = 3;
 
     private final Path file;
     private final MemberId self;
@@ -94,7 +94,7 @@ public final class AddressBook {
         boolean isNews = known.isEmpty() || !known.getFirst().address().equals(place.address());
         known.removeIf(old -> old.address().equals(place.address()));
         known.addFirst(place);
-        if (known.size() > MOST_OF_ONE) {
+        if (known.size() > MAX_OF_ONE) {
             known.removeLast();
         }
         if (isNews) {

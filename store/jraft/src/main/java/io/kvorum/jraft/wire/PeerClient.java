@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerClient implements RpcClient {
     private static final long SWEEP_MILLIS = 50;
     /** A handshake on an overloaded host takes seconds. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final PeerNetwork network;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
@@ -89,7 +89,7 @@ public final class PeerClient implements RpcClient {
     private PeerLink link(Endpoint endpoint) {
         return links.computeIfAbsent(endpoint.toString(), name -> {
             PeerId peer = new PeerId(endpoint, 0);
-            return new PeerLink(network, peer, PATIENCE, () -> connected(peer), () -> onQuiet.run());
+            return new PeerLink(network, peer, TIMEOUT, () -> connected(peer), () -> onQuiet.run());
         });
     }
 
@@ -221,10 +221,10 @@ public final class PeerClient implements RpcClient {
     }
 
     /** Redials the members that were unreachable at their old address. */
-    public void dialAnew(List<MemberId> moved) {
+    public void dialAgain(List<MemberId> moved) {
         links.forEach((name, link) -> {
             if (!stopped && moved.contains(PeerName.id(name))) {
-                link.dialAnew();
+                link.dialAgain();
             }
         });
     }

@@ -46,7 +46,7 @@ final class PeerLink {
     private final Function<InetSocketAddress, ManagedChannel> dialer;
     private final PeerId name;
     private final MemberId peer;
-    private final Duration patience;
+    private final Duration timeout;
     private final Runnable onReady;
     private final Runnable onQuiet;
     private final TrafficCounter traffic;
@@ -57,16 +57,16 @@ final class PeerLink {
     private volatile boolean closed;
     private volatile @Nullable Response lastResponse;
 
-    /** @param patience the timeout of a connection attempt */
-    PeerLink(PeerNetwork network, PeerId name, Duration patience, Runnable onReady, Runnable onQuiet) {
-        this(network, network::channelTo, name, patience, onReady, onQuiet);
+    /** @param timeout the timeout of a connection attempt */
+    PeerLink(PeerNetwork network, PeerId name, Duration timeout, Runnable onReady, Runnable onQuiet) {
+        this(network, network::channelTo, name, timeout, onReady, onQuiet);
     }
 
     PeerLink(
             PeerNetwork network,
             Function<InetSocketAddress, ManagedChannel> dialer,
             PeerId name,
-            Duration patience,
+            Duration timeout,
             Runnable onReady,
             Runnable onQuiet) {
         this.network = network;
@@ -74,7 +74,7 @@ final class PeerLink {
         this.name = name;
         this.peer = PeerName.id(name);
         this.traffic = network.trafficWith(peer);
-        this.patience = patience;
+        this.timeout = timeout;
         this.onReady = onReady;
         this.onQuiet = onQuiet;
     }
@@ -153,7 +153,7 @@ final class PeerLink {
     }
 
     /** Abandons an unfinished connection attempt, because there is a better address. */
-    void dialAnew() {
+    void dialAgain() {
         Attempt attempt = current.get();
         if (attempt != null && !attempt.isReady()) {
             attempt.end("the peer's address changed");
@@ -196,14 +196,14 @@ final class PeerLink {
             } else if (isReady()) {
                 ready();
             } else {
-                network.timers().schedule(this::giveUp, patience.toMillis(), TimeUnit.MILLISECONDS);
+                network.timers().schedule(this::giveUp, timeout.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
 
         /** The address may accept connections but never respond. */
         private void giveUp() {
             if (!isReady()) {
-                end("the peer did not respond within " + patience);
+                end("the peer did not respond within " + timeout);
             }
         }
 
@@ -223,11 +223,11 @@ final class PeerLink {
                 }
 
                 @Override
-                public @Nullable String refusal(Attributes connection, Metadata headers) {
+                public @Nullable String rejection(Attributes connection, Metadata headers) {
                     if (!network.authentication().isProven(connection, peer)) {
                         return "the peer's certificate is not valid for the member that was dialed";
                     }
-                    return network.refusalOf(peer, headers);
+                    return network.rejectionOf(peer, headers);
                 }
 
                 @Override

@@ -113,7 +113,7 @@ public final class PeerNetwork implements AutoCloseable {
 
     /** The reason to reject an authenticated member; null if it is accepted. */
     @Nullable
-    String refusalOf(MemberId peer, Metadata headers) {
+    String rejectionOf(MemberId peer, Metadata headers) {
         String other = headers.get(PeerLink.CLUSTER);
         try {
             return other == null || cluster.accepts(Long.parseUnsignedLong(other, 16))

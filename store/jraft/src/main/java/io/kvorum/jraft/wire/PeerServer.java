@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
-    private static final int MOST_TOLD = 100;
+    private static final int MAX_TOLD = 100;
     private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final PeerNetwork network;
@@ -68,10 +68,10 @@ public final class PeerServer implements RpcServer {
     }
 
     private ServerCall.Listener<Frame> accept(ServerCall<Frame, Frame> call, Metadata headers) {
-        String refused = refusal(call, headers);
-        if (refused != null) {
-            tell(refused, call);
-            call.close(Status.PERMISSION_DENIED.withDescription(refused), new Metadata());
+        String rejected = rejection(call, headers);
+        if (rejected != null) {
+            tell(rejected, call);
+            call.close(Status.PERMISSION_DENIED.withDescription(rejected), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         var stream = new ServedStream(member(headers, PeerLink.MEMBER), call, this);
@@ -83,22 +83,22 @@ public final class PeerServer implements RpcServer {
     }
 
     /** Logs a rejection at most once a minute, because a peer retries many times per second. */
-    private void tell(String refused, ServerCall<Frame, Frame> call) {
+    private void tell(String rejected, ServerCall<Frame, Frame> call) {
         long now = System.nanoTime();
-        if (told.size() > MOST_TOLD) {
+        if (told.size() > MAX_TOLD) {
             told.clear();
         }
-        Long before = told.get(refused);
+        Long before = told.get(rejected);
         if (before == null || now - before > TELL_AGAIN_NANOS) {
-            told.put(refused, now);
+            told.put(rejected, now);
             LOG.atWarn()
                     .addKeyValue("from", call.getAttributes().get(io.grpc.Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-                    .addKeyValue("reason", refused)
+                    .addKeyValue("reason", rejected)
                     .log("rejected a peer connection");
         }
     }
 
-    private @Nullable String refusal(ServerCall<Frame, Frame> call, Metadata headers) {
+    private @Nullable String rejection(ServerCall<Frame, Frame> call, Metadata headers) {
         try {
             MemberId target = member(headers, PeerLink.TARGET);
             if (!target.equals(network.self())) {
@@ -108,7 +108,7 @@ public final class PeerServer implements RpcServer {
             if (!network.authentication().isProven(call.getAttributes(), peer)) {
                 return "the certificate is not valid for member " + peer;
             }
-            return network.refusalOf(peer, headers);
+            return network.rejectionOf(peer, headers);
         } catch (IllegalArgumentException e) {
             return "the headers do not identify a member: " + e.getMessage();
         }

@@ -43,7 +43,7 @@ final class PeerStream {
     interface Listener {
         /** The reason why the peer is not the expected member; null if it is. */
         @Nullable
-        String refusal(io.grpc.Attributes connection, Metadata headers);
+        String rejection(io.grpc.Attributes connection, Metadata headers);
 
         void opened();
 
@@ -104,9 +104,9 @@ final class PeerStream {
         long now = System.nanoTime();
         long transferNanos = isAppend ? request.getSerializedSize() * NANOS_PER_BYTE : 0;
         pending.put(id, new Pending(answer, now, deadlineNanos - now + transferNanos, isAppend));
-        String refused = send(new Frame(id, request));
-        if (refused != null) {
-            fail(id, RequestFailed.Reach.NOT_SENT, refused);
+        String rejected = send(new Frame(id, request));
+        if (rejected != null) {
+            fail(id, RequestFailed.Reach.NOT_SENT, rejected);
         }
     }
 
@@ -254,9 +254,9 @@ final class PeerStream {
     private final class Inbound extends ClientCall.Listener<Frame> {
         @Override
         public void onHeaders(Metadata headers) {
-            String refused = listener.refusal(call.getAttributes(), headers);
-            if (refused != null) {
-                close(refused);
+            String rejected = listener.rejection(call.getAttributes(), headers);
+            if (rejected != null) {
+                close(rejected);
                 return;
             }
             lock.lock();

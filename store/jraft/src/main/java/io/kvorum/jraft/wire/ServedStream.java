@@ -27,7 +27,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
     private static final Logger LOG = LoggerFactory.getLogger(ServedStream.class);
 
     /** Several times the number of batches that a leader has in flight. */
-    private static final int MOST_WAITING = 512;
+    private static final int MAX_WAITING = 512;
 
     private final MemberId peer;
     private final ServerCall<Frame, Frame> call;
@@ -54,7 +54,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
                 1,
                 30,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MOST_WAITING),
+                new ArrayBlockingQueue<>(MAX_WAITING),
                 Thread.ofPlatform().daemon().name("peer-entries-" + peer).factory());
         entries.allowCoreThreadTimeOut(true);
         call.request(64);

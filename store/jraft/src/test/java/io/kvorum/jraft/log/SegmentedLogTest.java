@@ -20,13 +20,13 @@ class SegmentedLogTest {
     private static final LogSizes SMALL = new LogSizes(600, 256);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<StoredEntry> configurations = new ArrayList<>();
 
     private SegmentedLog open() {
         configurations.clear();
-        return SegmentedLog.open(folder, SMALL, configurations::add);
+        return SegmentedLog.open(directory, SMALL, configurations::add);
     }
 
     private static StoredEntry entry(long index, long term, String text) {
@@ -34,7 +34,7 @@ class SegmentedLogTest {
     }
 
     private Path lastSegment() throws IOException {
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             return files.sorted().toList().getLast();
         }
     }
@@ -70,7 +70,7 @@ class SegmentedLogTest {
     @Test
     void theLogIsAListWhateverHappensToIt() throws IOException {
         for (long seed = 1; seed <= 60; seed++) {
-            Path own = folder.resolve("seed-" + seed);
+            Path own = directory.resolve("seed-" + seed);
             walk(own, seed);
         }
     }
@@ -182,7 +182,7 @@ class SegmentedLogTest {
         long begin;
         long end;
         Path file;
-        try (var log = SegmentedLog.open(folder, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
             log.append(acknowledged);
             file = lastSegment();
             begin = Files.size(file);
@@ -223,7 +223,7 @@ class SegmentedLogTest {
     @Test
     void aHoleInTheLastBatchIsATornWrite() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(folder, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
             log.append(List.of(entry(1, 1, "one")));
             begin = Files.size(lastSegment());
             log.append(List.of(entry(2, 1, "two"), entry(3, 1, "three")));
@@ -241,7 +241,7 @@ class SegmentedLogTest {
     @Test
     void damageBeforeALaterBatchIsCorruptionAndStartupFails() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(folder, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
             log.append(List.of(entry(1, 1, "one")));
             begin = Files.size(lastSegment());
             log.append(List.of(entry(2, 1, "two")));
@@ -261,7 +261,7 @@ class SegmentedLogTest {
     @Test
     void damageAfterATruncatedSuffixIsStillClassifiedCorrectly() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(folder, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
             log.append(List.of(entry(1, 1, "one"), entry(2, 1, "two"), entry(3, 1, "three")));
             log.append(List.of(entry(4, 1, "four")));
             log.truncateSuffix(2);
@@ -288,7 +288,7 @@ class SegmentedLogTest {
                 log.append(List.of(entry(index, 1, "x".repeat(100))));
             }
         }
-        Path first = folder.resolve("%020d.log".formatted(1));
+        Path first = directory.resolve("%020d.log".formatted(1));
         overwrite(first, SegmentHeader.SIZE + 60, (byte) 'X');
 
         assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class);
@@ -301,7 +301,7 @@ class SegmentedLogTest {
                 log.append(List.of(entry(index, 1, "x".repeat(100))));
             }
         }
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             Files.delete(files.sorted().toList().get(1));
         }
 
@@ -311,13 +311,13 @@ class SegmentedLogTest {
     /** A reset creates the new segment before it deletes the others, so a crash may leave any of them. */
     @Test
     void aResetThatWasInterruptedIsFinishedAtTheNextStart() throws IOException {
-        Path kept = folder.resolve("kept");
+        Path kept = directory.resolve("kept");
         try (var log = open()) {
             for (long index = 1; index <= 20; index++) {
                 log.append(List.of(entry(index, 1, "x".repeat(100))));
             }
             Files.createDirectory(kept);
-            try (var files = Files.list(folder)) {
+            try (var files = Files.list(directory)) {
                 for (Path path : files.filter(Files::isRegularFile).toList()) {
                     Files.copy(path, kept.resolve(path.getFileName()));
                 }
@@ -327,7 +327,7 @@ class SegmentedLogTest {
         }
         try (var files = Files.list(kept)) {
             for (Path path : files.toList()) {
-                Files.copy(path, folder.resolve(path.getFileName()));
+                Files.copy(path, directory.resolve(path.getFileName()));
             }
         }
         try (var log = open()) {

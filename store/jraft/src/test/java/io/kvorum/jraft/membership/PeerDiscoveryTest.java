@@ -28,7 +28,7 @@ class PeerDiscoveryTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TestKeys authority = new TestKeys("members");
     private final List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
@@ -46,7 +46,7 @@ class PeerDiscoveryTest {
     }
 
     private JRaftLogConfig config(Member self, List<Member> initial) {
-        return TestMember.config(folder.resolve(self.id().toString()), self, initial, authority.of(self.id()));
+        return TestMember.config(directory.resolve(self.id().toString()), self, initial, authority.of(self.id()));
     }
 
     private void startThree() {
@@ -157,7 +157,7 @@ class PeerDiscoveryTest {
         assertThat(follower.machine.failures.getFirst()).contains("was removed from its cluster");
         var proposal = new TestProposal("late");
         follower.log.propose(proposal);
-        assertThat(proposal.refusal()).succeedsWithin(SOON).isInstanceOf(Proposal.Refusal.Stopped.class);
+        assertThat(proposal.rejection()).succeedsWithin(SOON).isInstanceOf(Proposal.Rejection.Stopped.class);
         assertThatThrownBy(() -> follower.log.readBarrier(Duration.ofMillis(300)))
                 .isInstanceOf(LogUnavailable.class)
                 .hasMessageContaining("was removed");
@@ -208,12 +208,12 @@ class PeerDiscoveryTest {
         // Before the first connection, no more is known.
         Eventually.until(
                 "its vote is refused for its cluster",
-                () -> refusalOf(() -> lone.log.promote(stranger.id, SOON)).contains("belongs to cluster"));
+                () -> rejectionOf(() -> lone.log.promote(stranger.id, SOON)).contains("belongs to cluster"));
         assertThat(stranger.machine.entries()).containsExactly("theirs");
         assertThat(stranger.leads()).isTrue();
     }
 
-    private static String refusalOf(Runnable change) {
+    private static String rejectionOf(Runnable change) {
         try {
             change.run();
             throw new AssertionError("the change was made");

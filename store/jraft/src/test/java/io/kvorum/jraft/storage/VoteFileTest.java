@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests members that cannot write their term and vote, because a directory occupies the path of the new file. */
 class VoteFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<TestMember> members = new ArrayList<>();
 
@@ -34,29 +34,29 @@ class VoteFileTest {
     void aMemberThatCannotWriteItsVoteFollowsButNeitherVotesNorLeadsAndReturnsOnceItCan() throws IOException {
         List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
         three.forEach(member -> members.add(TestMember.start(TestMember.config(
-                folder.resolve(member.id().toString()), member, three, new PeerSecurity.PlainOnLoopback()))));
+                directory.resolve(member.id().toString()), member, three, new PeerSecurity.PlainOnLoopback()))));
         TestMember first = members.getFirst();
         TestMember second = members.get(1);
         TestMember third = members.get(2);
         lead(second);
         second.write("before");
-        Path before = inTheWayOf(first.folder);
+        Path before = inTheWayOf(first.directory);
 
         lead(third);
         third.write("while one cannot write its vote");
         first.awaitEntry("while one cannot write its vote");
         Eventually.until("it says so", () -> saysSo(first));
         assertThat(second.log.trouble()).isEmpty();
-        List<Path> obstacles = List.of(before, inTheWayOf(second.folder));
+        List<Path> obstacles = List.of(before, inTheWayOf(second.directory));
         third.close();
         Eventually.until("the other says so", () -> saysSo(second));
         Eventually.until(
                 "no leader",
                 () -> first.log.leadership().leader() == null
                         && second.log.leadership().leader() == null);
-        var refused = new TestProposal("without a leader");
-        second.log.propose(refused);
-        Eventually.until("a refusal", () -> refused.refusal().isDone());
+        var rejected = new TestProposal("without a leader");
+        second.log.propose(rejected);
+        Eventually.until("a refusal", () -> rejected.rejection().isDone());
 
         for (Path obstacle : obstacles) {
             remove(obstacle);
@@ -74,12 +74,12 @@ class VoteFileTest {
     @Test
     void aLoneMemberThatCannotWriteItsVoteLeadsOnceItCan() throws IOException {
         Member lone = TestMember.voter(1);
-        JRaftLogConfig config = TestMember.config(folder, lone, List.of(lone), new PeerSecurity.PlainOnLoopback());
+        JRaftLogConfig config = TestMember.config(directory, lone, List.of(lone), new PeerSecurity.PlainOnLoopback());
         try (TestMember member = TestMember.start(config)) {
             member.awaitLead();
             member.write("before");
         }
-        Path obstacle = inTheWayOf(folder);
+        Path obstacle = inTheWayOf(directory);
 
         TestMember again = TestMember.start(config);
         members.add(again);
@@ -95,11 +95,11 @@ class VoteFileTest {
     @Test
     void aMemberWhoseVoteWasDamagedDoesNotStart() throws IOException {
         Member lone = TestMember.voter(1);
-        JRaftLogConfig config = TestMember.config(folder, lone, List.of(lone), new PeerSecurity.PlainOnLoopback());
+        JRaftLogConfig config = TestMember.config(directory, lone, List.of(lone), new PeerSecurity.PlainOnLoopback());
         try (TestMember member = TestMember.start(config)) {
             member.awaitLead();
         }
-        Path file = folder.resolve("raft/meta/raft_meta");
+        Path file = directory.resolve("raft/meta/raft_meta");
         byte[] content = Files.readAllBytes(file);
         for (int at = 0; at < content.length; at++) {
             byte[] damaged = content.clone();

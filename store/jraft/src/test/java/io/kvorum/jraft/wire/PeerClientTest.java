@@ -31,7 +31,7 @@ class PeerClientTest {
             PingRequest.newBuilder().setSendTimestamp(1).build();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Member here = new Member(new MemberId(1), freeAddress(), false);
     private final Member there = new Member(new MemberId(2), freeAddress(), false);
@@ -50,8 +50,8 @@ class PeerClientTest {
                 member.peerAddress(),
                 new PeerSecurity.PlainOnLoopback(),
                 timers,
-                new AddressBook(folder.resolve("addresses-" + member.id()), member.id(), member.peerAddress()),
-                new StoredClusterId(folder.resolve("cluster-" + member.id()), 7, List.of(here, there)));
+                new AddressBook(directory.resolve("addresses-" + member.id()), member.id(), member.peerAddress()),
+                new StoredClusterId(directory.resolve("cluster-" + member.id()), 7, List.of(here, there)));
     }
 
     private static final class Echo implements RpcProcessor<PingRequest> {

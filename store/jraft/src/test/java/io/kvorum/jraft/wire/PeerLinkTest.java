@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PeerLinkTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void connectionToAPeerThatNeverRespondsIsAbandoned() throws Exception {
@@ -37,13 +37,13 @@ class PeerLinkTest {
                     here,
                     new PeerSecurity.PlainOnLoopback(),
                     timers,
-                    new AddressBook(folder.resolve("addresses"), new MemberId(1), here),
-                    new StoredClusterId(folder.resolve("cluster"), 7, List.of(there)));
+                    new AddressBook(directory.resolve("addresses"), new MemberId(1), here),
+                    new StoredClusterId(directory.resolve("cluster"), 7, List.of(there)));
             PeerLink link = new PeerLink(network, PeerName.of(there), Duration.ofMillis(300), () -> {}, () -> {});
 
             link.awaitFirst(Duration.ofSeconds(20));
 
-            assertThat(refusalOf(link)).contains("did not answer within PT0.3S");
+            assertThat(rejectionOf(link)).contains("did not answer within PT0.3S");
             link.close();
             network.close();
         }
@@ -60,8 +60,8 @@ class PeerLinkTest {
                         here,
                         new PeerSecurity.PlainOnLoopback(),
                         timers,
-                        new AddressBook(folder.resolve("addresses"), new MemberId(1), here),
-                        new StoredClusterId(folder.resolve("cluster"), 7, List.of(there)))) {
+                        new AddressBook(directory.resolve("addresses"), new MemberId(1), here),
+                        new StoredClusterId(directory.resolve("cluster"), 7, List.of(there)))) {
             Function<InetSocketAddress, ManagedChannel> failing = _ -> {
                 throw new IllegalStateException("call was cancelled");
             };
@@ -69,23 +69,23 @@ class PeerLinkTest {
 
             link.awaitFirst(Duration.ofSeconds(20));
 
-            assertThat(refusalOf(link)).contains("failed to open the streams");
+            assertThat(rejectionOf(link)).contains("failed to open the streams");
         }
     }
 
-    private static String refusalOf(PeerLink link) throws Exception {
-        var refused = new CompletableFuture<String>();
+    private static String rejectionOf(PeerLink link) throws Exception {
+        var rejected = new CompletableFuture<String>();
         link.ask(PingRequest.getDefaultInstance(), System.nanoTime(), new ResponseCallback() {
             @Override
             public void arrived(Message answer) {
-                refused.complete("answered");
+                rejected.complete("answered");
             }
 
             @Override
             public void failed(RequestFailed failure) {
-                refused.complete(String.valueOf(failure.getMessage()));
+                rejected.complete(String.valueOf(failure.getMessage()));
             }
         });
-        return refused.get(20, TimeUnit.SECONDS);
+        return rejected.get(20, TimeUnit.SECONDS);
     }
 }

@@ -101,7 +101,7 @@ class PeerStreamTest {
 
     private static final class Indifferent implements PeerStream.Listener {
         @Override
-        public @Nullable String refusal(Attributes connection, Metadata headers) {
+        public @Nullable String rejection(Attributes connection, Metadata headers) {
             return null;
         }
 

@@ -48,7 +48,7 @@ final class AlarmTable {
     }
 
     /** As in etcd, NOSPACE rejects commands that add data, and CORRUPT rejects commands that access keys. */
-    Outcome.@Nullable Refused refusal(Command command) {
+    Outcome.@Nullable Rejected rejection(Command command) {
         if (alarms.isEmpty()) {
             return null;
         }

@@ -68,7 +68,7 @@ final class AuthTable {
             case AuthChange.AssignToken assign ->
                 state.users().containsKey(assign.user()) ? null : AuthProblem.AUTH_FAILED;
         };
-        return problem == null ? new Outcome.Changed() : new Outcome.AuthRefused(problem);
+        return problem == null ? new Outcome.Changed() : new Outcome.AuthRejected(problem);
     }
 
     private @Nullable AuthProblem enable(Changes changes) {
@@ -109,7 +109,7 @@ final class AuthTable {
     }
 
     private static boolean isTooLong(String name) {
-        return Bytes.utf8(name).length() > NameKey.MOST_NAME_BYTES;
+        return Bytes.utf8(name).length() > NameKey.MAX_NAME_BYTES;
     }
 
     private @Nullable AuthProblem deleteUser(String name, Changes changes) {

@@ -56,16 +56,16 @@ final class CompactionSweep {
         return phase != Phase.IDLE;
     }
 
-    void step(Changes changes, int mostEntries) {
+    void step(Changes changes, int maxEntries) {
         switch (phase) {
             case IDLE -> {}
-            case INDEX -> sweepIndex(mostEntries * KEYS_A_RECORD);
-            case RECORDS -> sweepRecords(changes, mostEntries);
+            case INDEX -> sweepIndex(maxEntries * KEYS_A_RECORD);
+            case RECORDS -> sweepRecords(changes, maxEntries);
         }
     }
 
-    private void sweepIndex(int mostKeys) {
-        for (int i = 0; i < mostKeys; i++) {
+    private void sweepIndex(int maxKeys) {
+        for (int i = 0; i < maxKeys; i++) {
             Map.Entry<Key, KeyHistory> entry = lastKey == null ? index.first() : index.after(lastKey);
             if (entry == null) {
                 phase = Phase.RECORDS;
@@ -79,7 +79,7 @@ final class CompactionSweep {
         }
     }
 
-    private void sweepRecords(Changes changes, int mostEntries) {
+    private void sweepRecords(Changes changes, int maxEntries) {
         int[] seen = {0};
         boolean[] isCut = {false};
         changes.before().scan(Table.RECORDS, nextRecord, (key, record) -> {
@@ -87,7 +87,7 @@ final class CompactionSweep {
             if (at.main() > target) {
                 return false;
             }
-            if (seen[0]++ == mostEntries) {
+            if (seen[0]++ == maxEntries) {
                 isCut[0] = true;
                 nextRecord = key;
                 return false;

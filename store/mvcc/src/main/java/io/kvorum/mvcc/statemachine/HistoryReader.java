@@ -73,9 +73,9 @@ public final class HistoryReader {
     /**
      * The events of whole revisions from {@code from} up to at most {@code upTo}, read from disk.
      *
-     * @param mostBytes after this many bytes of records, reading stops at the end of the current revision
+     * @param maxBytes after this many bytes of records, reading stops at the end of the current revision
      */
-    public Chapter events(KeyRange range, Revision from, Revision upTo, long mostBytes, StoredState state) {
+    public Chapter events(KeyRange range, Revision from, Revision upTo, long maxBytes, StoredState state) {
         List<Event> events = new ArrayList<>();
         long[] read = {0};
         long[] last = {upTo.value()};
@@ -85,7 +85,7 @@ public final class HistoryReader {
             if (at.main() > upTo.value()) {
                 return false;
             }
-            if (at.main() > current[0] && read[0] >= mostBytes) {
+            if (at.main() > current[0] && read[0] >= maxBytes) {
                 last[0] = current[0];
                 return false;
             }

@@ -96,8 +96,8 @@ public final class Mvcc {
      *     memory
      */
     public Applied apply(Command command, Changes changes, boolean isAwaited) {
-        Outcome.Refused refused = alarms.refusal(command);
-        return refused == null ? carryOut(command, changes, isAwaited) : unchanged(refused);
+        Outcome.Rejected rejected = alarms.rejection(command);
+        return rejected == null ? carryOut(command, changes, isAwaited) : unchanged(rejected);
     }
 
     private Applied carryOut(Command command, Changes changes, boolean isAwaited) {
@@ -122,7 +122,7 @@ public final class Mvcc {
     private Applied authorized(Command.Authorized authorized, Changes changes, boolean isAwaited) {
         AuthState now = auth.state();
         return now.isEnabled() && now.revision() != authorized.authRevision()
-                ? unchanged(new Outcome.AuthRefused(AuthProblem.OLD_REVISION))
+                ? unchanged(new Outcome.AuthRejected(AuthProblem.OLD_REVISION))
                 : apply(authorized.command(), changes, isAwaited);
     }
 
@@ -130,15 +130,15 @@ public final class Mvcc {
         Operation.Txn txn = command.txn();
         RangeReader state = new RangeReader(index, changes::recordAt);
         TxnPath path = TxnPath.decide(txn, index, state, leases);
-        Outcome.@Nullable Refused refused = command.rules()
+        Outcome.@Nullable Rejected rejected = command.rules()
                 .violation(txn)
-                .<Outcome.Refused>map(Outcome.Malformed::new)
+                .<Outcome.Rejected>map(Outcome.Malformed::new)
                 .orElse(null);
-        if (refused == null) {
-            refused = refusal(path);
+        if (rejected == null) {
+            rejected = rejection(path);
         }
-        if (refused != null) {
-            return unchanged(refused);
+        if (rejected != null) {
+            return unchanged(rejected);
         }
         RevisionWriter writer = new RevisionWriter(index, leases, changes, revision, isAwaited);
         OperationResult.OfTxn answer = writer.run(path);
@@ -147,23 +147,23 @@ public final class Mvcc {
     }
 
     /** Validates the whole path before any write, so that the transaction is atomic. */
-    private Outcome.@Nullable Refused refusal(TxnPath path) {
+    private Outcome.@Nullable Rejected rejection(TxnPath path) {
         int nested = 0;
         for (Operation operation : path.branch()) {
-            Outcome.Refused refused = switch (operation) {
-                case Operation.Put put -> refusal(put);
-                case Operation.Range range -> refusal(range.at().value());
+            Outcome.Rejected rejected = switch (operation) {
+                case Operation.Put put -> rejection(put);
+                case Operation.Range range -> rejection(range.at().value());
                 case Operation.DeleteRange ignored -> null;
-                case Operation.Txn ignored -> refusal(path.nested().get(nested++));
+                case Operation.Txn ignored -> rejection(path.nested().get(nested++));
             };
-            if (refused != null) {
-                return refused;
+            if (rejected != null) {
+                return rejected;
             }
         }
         return null;
     }
 
-    private Outcome.@Nullable Refused refusal(Operation.Put put) {
+    private Outcome.@Nullable Rejected rejection(Operation.Put put) {
         if (!put.lease().equals(LeaseId.NONE) && !leases.has(put.lease())) {
             return new Outcome.LeaseMissing(put.lease());
         }
@@ -173,7 +173,7 @@ public final class Mvcc {
         return null;
     }
 
-    private Outcome.@Nullable Refused refusal(long at) {
+    private Outcome.@Nullable Rejected rejection(long at) {
         if (at > revision) {
             return new Outcome.RevisionInFuture(new Revision(at), new Revision(revision));
         }
@@ -250,8 +250,8 @@ public final class Mvcc {
     }
 
     /** Deletes a bounded amount of compacted history from the index and the disk. */
-    public void sweep(Changes changes, int mostEntries) {
-        sweep.step(changes, mostEntries);
+    public void sweep(Changes changes, int maxEntries) {
+        sweep.step(changes, maxEntries);
     }
 
     public Revision revision() {

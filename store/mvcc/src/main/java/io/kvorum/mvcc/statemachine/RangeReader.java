@@ -26,7 +26,7 @@ final class RangeReader {
     /** @throws ReadBudget.Exceeded when the items do not fit the budget */
     OperationResult.OfRange read(Operation.Range range, long revision, ReadBudget budget) {
         boolean needsValues = RangeSelection.needsValues(range);
-        long most = RangeSelection.mostNeeded(range);
+        long most = RangeSelection.maxNeeded(range);
         List<KeyValue> items = new ArrayList<>();
         long count = 0;
         for (Map.Entry<Key, KeyHistory> entry : index.in(range.range()).entrySet()) {

@@ -12,7 +12,7 @@ public final class RangeSelection {
     private RangeSelection() {}
 
     /** The number of keys, in ascending order, that {@link #of} needs. */
-    public static long mostNeeded(Operation.Range range) {
+    public static long maxNeeded(Operation.Range range) {
         if (range.countOnly()) {
             return 0;
         }
@@ -29,7 +29,7 @@ public final class RangeSelection {
     }
 
     /**
-     * @param items the first {@link #mostNeeded} keys of the range, in ascending order
+     * @param items the first {@link #maxNeeded} keys of the range, in ascending order
      * @param count the number of all keys in the range
      */
     public static OperationResult.OfRange of(Operation.Range range, List<KeyValue> items, long count) {

@@ -34,9 +34,9 @@ public final class Changes {
 
     private void add(Change change) {
         int length = change.key().length();
-        if (length < 1 || length > NameKey.MOST_KEY_BYTES) {
+        if (length < 1 || length > NameKey.MAX_KEY_BYTES) {
             throw new UnstorableKey("a key in table %s has %d bytes; the backend accepts 1 to %d"
-                    .formatted(change.table().text(), length, NameKey.MOST_KEY_BYTES));
+                    .formatted(change.table().text(), length, NameKey.MAX_KEY_BYTES));
         }
         list.add(change);
         bytes += change.key().length()

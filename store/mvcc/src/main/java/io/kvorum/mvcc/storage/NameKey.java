@@ -10,10 +10,10 @@ import io.kvorum.mvcc.wire.WireReader;
  */
 public final class NameKey {
     /** The longest key of etcd's file, in which a snapshot keeps the names. */
-    public static final int MOST_NAME_BYTES = 32_768;
+    public static final int MAX_NAME_BYTES = 32_768;
 
     /** The longest key that LMDB accepts. */
-    public static final int MOST_KEY_BYTES = 511;
+    public static final int MAX_KEY_BYTES = 511;
 
     /** No UTF-8 text starts with this byte, so a digest cannot be mistaken for a name. */
     private static final Bytes DIGEST_MARK = Bytes.wrap(new byte[] {(byte) 0xff});
@@ -28,7 +28,7 @@ public final class NameKey {
     }
 
     public static Bytes of(Bytes name) {
-        return name.length() <= MOST_KEY_BYTES ? name : DIGEST_MARK.concat(Bytes.wrap(Sha256.of(name.toByteArray())));
+        return name.length() <= MAX_KEY_BYTES ? name : DIGEST_MARK.concat(Bytes.wrap(Sha256.of(name.toByteArray())));
     }
 
     /** The name of the user or role whose record is stored under the key. */

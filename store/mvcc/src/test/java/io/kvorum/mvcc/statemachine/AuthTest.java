@@ -34,15 +34,15 @@ class AuthTest {
 
     @Test
     void authenticationNeedsARootUserWithTheRootRole() {
-        assertThat(change(new AuthChange.Enable())).isEqualTo(new Outcome.AuthRefused(AuthProblem.ROOT_USER_MISSING));
+        assertThat(change(new AuthChange.Enable())).isEqualTo(new Outcome.AuthRejected(AuthProblem.ROOT_USER_MISSING));
         change(new AuthChange.AddUser("root", new Secret("x"), true));
-        assertThat(change(new AuthChange.Enable())).isEqualTo(new Outcome.AuthRefused(AuthProblem.ROOT_ROLE_MISSING));
+        assertThat(change(new AuthChange.Enable())).isEqualTo(new Outcome.AuthRejected(AuthProblem.ROOT_ROLE_MISSING));
         change(new AuthChange.GrantRole("root", "root"));
         assertThat(change(new AuthChange.Enable())).isEqualTo(new Outcome.Changed());
         assertThat(change(new AuthChange.DeleteUser("root")))
-                .isEqualTo(new Outcome.AuthRefused(AuthProblem.INVALID_MANAGEMENT));
+                .isEqualTo(new Outcome.AuthRejected(AuthProblem.INVALID_MANAGEMENT));
         assertThat(change(new AuthChange.RevokeRole("root", "root")))
-                .isEqualTo(new Outcome.AuthRefused(AuthProblem.INVALID_MANAGEMENT));
+                .isEqualTo(new Outcome.AuthRejected(AuthProblem.INVALID_MANAGEMENT));
     }
 
     @Test
@@ -88,7 +88,7 @@ class AuthTest {
         assertThat(apply(new Command.Authorized(revision, put))).isInstanceOf(Outcome.Transacted.class);
         change(new AuthChange.AddRole("new"));
         assertThat(apply(new Command.Authorized(revision, put)))
-                .isEqualTo(new Outcome.AuthRefused(AuthProblem.OLD_REVISION));
+                .isEqualTo(new Outcome.AuthRejected(AuthProblem.OLD_REVISION));
     }
 
     private void reader(String user, String from, String to) {

@@ -25,7 +25,7 @@ final class MemoryState implements StoredState {
 
     void commit(Changes changes) {
         for (Changes.Change change : changes.list()) {
-            assertThat(change.key().length()).isBetween(1, NameKey.MOST_KEY_BYTES);
+            assertThat(change.key().length()).isBetween(1, NameKey.MAX_KEY_BYTES);
             if (change.value() == null) {
                 table(change.table()).remove(change.key());
             } else {

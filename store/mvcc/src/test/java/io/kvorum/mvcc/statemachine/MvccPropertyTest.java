@@ -65,9 +65,9 @@ class MvccPropertyTest {
                 .toList();
     }
 
-    private void sweepOnce(int mostEntries) {
+    private void sweepOnce(int maxEntries) {
         Changes changes = new Changes(disk);
-        mvcc.sweep(changes, mostEntries);
+        mvcc.sweep(changes, maxEntries);
         disk.commit(changes);
     }
 

@@ -107,9 +107,9 @@ final class NaiveStore {
         }
         Map<Operation.Txn, Boolean> decided = new HashMap<>();
         decide(txn, decided);
-        Outcome.Refused refused = refusal(txn, decided);
-        if (refused != null) {
-            return done(refused);
+        Outcome.Rejected rejected = rejection(txn, decided);
+        if (rejected != null) {
+            return done(rejected);
         }
         Draft draft = new Draft();
         OperationResult.OfTxn answer = draft.run(txn, decided);
@@ -244,22 +244,22 @@ final class NaiveStore {
         };
     }
 
-    private Outcome.Refused refusal(Operation.Txn txn, Map<Operation.Txn, Boolean> decided) {
+    private Outcome.Rejected rejection(Operation.Txn txn, Map<Operation.Txn, Boolean> decided) {
         for (Operation operation : decided.get(txn) ? txn.success() : txn.failure()) {
-            Outcome.Refused refused = switch (operation) {
-                case Operation.Put put -> refusal(put);
-                case Operation.Range range -> refusal(range.at().value());
+            Outcome.Rejected rejected = switch (operation) {
+                case Operation.Put put -> rejection(put);
+                case Operation.Range range -> rejection(range.at().value());
                 case Operation.DeleteRange ignored -> null;
-                case Operation.Txn nested -> refusal(nested, decided);
+                case Operation.Txn nested -> rejection(nested, decided);
             };
-            if (refused != null) {
-                return refused;
+            if (rejected != null) {
+                return rejected;
             }
         }
         return null;
     }
 
-    private Outcome.Refused refusal(Operation.Put put) {
+    private Outcome.Rejected rejection(Operation.Put put) {
         if (put.lease().value() != 0 && !leases.contains(put.lease().value())) {
             return new Outcome.LeaseMissing(put.lease());
         }
@@ -267,7 +267,7 @@ final class NaiveStore {
         return keeps && !state(revision()).containsKey(put.key()) ? new Outcome.Malformed("key not found") : null;
     }
 
-    Outcome.Refused refusal(long at) {
+    Outcome.Rejected rejection(long at) {
         if (at > revision()) {
             return new Outcome.RevisionInFuture(new Revision(at), new Revision(revision()));
         }

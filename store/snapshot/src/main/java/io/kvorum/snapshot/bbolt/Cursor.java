@@ -54,8 +54,8 @@ public final class Cursor {
 
     private Place descend(Place branch) {
         Bytes least = after(branch);
-        if (path.size() >= Layout.MOST_LEVELS) {
-            throw branch.node.damaged("the tree has more than %d levels".formatted(Layout.MOST_LEVELS));
+        if (path.size() >= Layout.MAX_LEVELS) {
+            throw branch.node.damaged("the tree has more than %d levels".formatted(Layout.MAX_LEVELS));
         }
         Node child = pages.node(branch.node.child(branch.index), seen);
         if (child.count() == 0 || child.key(0).compareTo(least) < 0) {

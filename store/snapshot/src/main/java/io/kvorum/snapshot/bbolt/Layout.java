@@ -29,14 +29,14 @@ final class Layout {
 
     static final int FIRST_DATA_PAGE = 2;
     static final int LEAST_PAGE_SIZE = 512;
-    static final int MOST_PAGE_SIZE = 65_536;
-    static final int MOST_KEY_BYTES = 32_768;
+    static final int MAX_PAGE_SIZE = 65_536;
+    static final int MAX_KEY_BYTES = 32_768;
 
     /** Far larger than a page with etcd's largest request, but small enough for the heap. */
-    static final long MOST_NODE_BYTES = 64L << 20;
+    static final long MAX_NODE_BYTES = 64L << 20;
 
     /** A tree of this height would have more leaves than a file has bytes. */
-    static final int MOST_LEVELS = 40;
+    static final int MAX_LEVELS = 40;
 
     private Layout() {}
 }

@@ -39,7 +39,7 @@ record Meta(int pageSize, long root, long sequence, long freelist, long pages, l
         }
         int pageSize = in.getInt();
         in.getInt();
-        if (pageSize < Layout.LEAST_PAGE_SIZE || pageSize > Layout.MOST_PAGE_SIZE || Integer.bitCount(pageSize) != 1) {
+        if (pageSize < Layout.LEAST_PAGE_SIZE || pageSize > Layout.MAX_PAGE_SIZE || Integer.bitCount(pageSize) != 1) {
             return Optional.empty();
         }
         return Optional.of(new Meta(pageSize, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));

@@ -52,7 +52,7 @@ final class Node {
             throw damaged("element %d points to bytes %d to %d of a page whose data is in bytes %d to %d"
                     .formatted(index, start, end, dataStart(), content.length()));
         }
-        if (keyBytes > Layout.MOST_KEY_BYTES || (isLeaf && keyBytes == 0)) {
+        if (keyBytes > Layout.MAX_KEY_BYTES || (isLeaf && keyBytes == 0)) {
             throw damaged("the key of element %d has %d bytes".formatted(index, keyBytes));
         }
         if (isLeaf && (word(index, 0) & ~Layout.IS_BUCKET) != 0) {

@@ -22,7 +22,7 @@ final class Pages {
         this.channel = channel;
         this.meta = newest(lengthBytes)
                 .orElseThrow(() -> new SnapshotDamaged(
-                        file, 0, Math.min(lengthBytes, 2L * Layout.MOST_PAGE_SIZE), "neither meta page is valid"));
+                        file, 0, Math.min(lengthBytes, 2L * Layout.MAX_PAGE_SIZE), "neither meta page is valid"));
         if (meta.pages() <= Layout.FIRST_DATA_PAGE || meta.pages() > lengthBytes / meta.pageSize()) {
             throw new SnapshotDamaged(
                     file,
@@ -39,7 +39,7 @@ final class Pages {
         if (first.isPresent()) {
             second = metaAt(first.get().pageSize(), lengthBytes).filter(each -> isSameSize(each, first.get()));
         } else {
-            for (int size = Layout.LEAST_PAGE_SIZE; size <= Layout.MOST_PAGE_SIZE && second.isEmpty(); size *= 2) {
+            for (int size = Layout.LEAST_PAGE_SIZE; size <= Layout.MAX_PAGE_SIZE && second.isEmpty(); size *= 2) {
                 int expected = size;
                 second = metaAt(size, lengthBytes).filter(each -> each.pageSize() == expected);
             }
@@ -170,7 +170,7 @@ final class Pages {
                     (id + 1) * pageSize,
                     "page %d has the ID %d in its header".formatted(id, header.getLong(0)));
         }
-        if (extent.overflow() >= meta.pages() - id || extent.pages() * pageSize > Layout.MOST_NODE_BYTES) {
+        if (extent.overflow() >= meta.pages() - id || extent.pages() * pageSize > Layout.MAX_NODE_BYTES) {
             throw new SnapshotDamaged(
                     file,
                     id * pageSize,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * a 4 KiB page empty.
  */
 final class TreeWriter {
-    private static final int MOST_LEAF_BYTES = 64 << 10;
+    private static final int MAX_LEAF_BYTES = 64 << 10;
 
     private final PageSink sink;
     private final List<Entry> leaf = new ArrayList<>();
@@ -30,9 +30,9 @@ final class TreeWriter {
     }
 
     void put(Bytes key, Bytes value, int flags) throws IOException {
-        if (key.isEmpty() || key.length() > Layout.MOST_KEY_BYTES) {
+        if (key.isEmpty() || key.length() > Layout.MAX_KEY_BYTES) {
             throw new IllegalArgumentException(
-                    "a key must have 1 to %d bytes, got %d".formatted(Layout.MOST_KEY_BYTES, key.length()));
+                    "a key must have 1 to %d bytes, got %d".formatted(Layout.MAX_KEY_BYTES, key.length()));
         }
         if (last != null && key.compareTo(last) <= 0) {
             throw new IllegalArgumentException("keys must be in ascending order");
@@ -50,7 +50,7 @@ final class TreeWriter {
         int pageSize = sink.pageSize();
         long room = (leafBytes + pageSize - 1) / pageSize * pageSize;
         boolean isFilled = (room - leafBytes) * 10 <= room;
-        return leafBytes + next.bytes() > room && (isFilled || leafBytes + next.bytes() > MOST_LEAF_BYTES);
+        return leafBytes + next.bytes() > room && (isFilled || leafBytes + next.bytes() > MAX_LEAF_BYTES);
     }
 
     private void flushLeaf() throws IOException {

@@ -21,7 +21,7 @@ record CatalogueDirectory(Path snapshots, Path metadata) {
     /** The suffix of a snapshot that is being saved. Only a killed process leaves such a file. */
     static final String PART = ".part";
 
-    private static final int MOST_METADATA_BYTES = 1 << 20;
+    private static final int MAX_METADATA_BYTES = 1 << 20;
 
     static CatalogueDirectory of(Path snapshots) {
         Path parent = snapshots.toAbsolutePath().getParent();
@@ -78,7 +78,7 @@ record CatalogueDirectory(Path snapshots, Path metadata) {
 
     Optional<SnapshotDetails> particulars(String name) throws IOException {
         Path file = metadata.resolve(name);
-        return Files.isRegularFile(file) && Files.size(file) <= MOST_METADATA_BYTES
+        return Files.isRegularFile(file) && Files.size(file) <= MAX_METADATA_BYTES
                 ? SnapshotDetails.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
                 : Optional.empty();
     }

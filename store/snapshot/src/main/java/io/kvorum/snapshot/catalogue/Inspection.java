@@ -38,8 +38,8 @@ public record Inspection(
         SortedMap<String, Bytes> bootstrap,
         long leases,
         boolean isComplete) {
-    private static final int MOST_NODES = 1000;
-    private static final int MOST_KINDS = 10_000;
+    private static final int MAX_NODES = 1000;
+    private static final int MAX_KINDS = 10_000;
     /** The label for kinds beyond the limit. */
     private static final String OTHER_KINDS = "other kinds";
 
@@ -49,7 +49,7 @@ public record Inspection(
 
     private static final Bytes BOOTSTRAP = Bytes.utf8("/bootstrap/");
     /** There is one for each valid token, and their values are held in memory. */
-    private static final int MOST_BOOTSTRAP = 16;
+    private static final int MAX_BOOTSTRAP = 16;
 
     public Inspection {
         objects = Collections.unmodifiableSortedMap(new TreeMap<>(objects));
@@ -121,7 +121,7 @@ public record Inspection(
         private void seal(String name, boolean isDeletion, Bytes sealed) {
             if (isDeletion) {
                 bootstrap.remove(name);
-            } else if (bootstrap.containsKey(name) || bootstrap.size() < MOST_BOOTSTRAP) {
+            } else if (bootstrap.containsKey(name) || bootstrap.size() < MAX_BOOTSTRAP) {
                 bootstrap.put(name, Bytes.wrap(sealed.toByteArray()));
             }
         }
@@ -133,7 +133,7 @@ public record Inspection(
 
         private void ofKind(String kind, long change) {
             objects.merge(
-                    objects.containsKey(kind) || objects.size() < MOST_KINDS ? kind : OTHER_KINDS, change, Long::sum);
+                    objects.containsKey(kind) || objects.size() < MAX_KINDS ? kind : OTHER_KINDS, change, Long::sum);
             objects.remove(kind, 0L);
         }
 
@@ -142,7 +142,7 @@ public record Inspection(
                 String name = key.substring(prefix.length());
                 if (change < 0) {
                     names.remove(name);
-                } else if (names.size() < MOST_NODES) {
+                } else if (names.size() < MAX_NODES) {
                     names.add(name);
                 }
             }

@@ -6,12 +6,12 @@ import io.kvorum.model.Bytes;
 final class SeenKeys {
     private static final int LEAST_SLOTS = 1 << 12;
     /** 32 MiB, enough for two million keys. Further keys are not stored. */
-    private static final int MOST_SLOTS = 1 << 22;
+    private static final int MAX_SLOTS = 1 << 22;
 
     private static final long FREE = 0;
     private static final long REMOVED = 1;
 
-    private final int mostSlots;
+    private final int maxSlots;
     private long[] slots = new long[LEAST_SLOTS];
     /** Slots that are not free; those of removed keys are won back when the table is full. */
     private int used;
@@ -20,12 +20,12 @@ final class SeenKeys {
     private boolean isFull;
 
     SeenKeys() {
-        this(MOST_SLOTS);
+        this(MAX_SLOTS);
     }
 
-    /** @param mostSlots a power of two from {@value #LEAST_SLOTS} on; 8 bytes each */
-    SeenKeys(int mostSlots) {
-        this.mostSlots = mostSlots;
+    /** @param maxSlots a power of two from {@value #LEAST_SLOTS} on; 8 bytes each */
+    SeenKeys(int maxSlots) {
+        this.maxSlots = maxSlots;
     }
 
     /** @return whether it was not there */
@@ -40,7 +40,7 @@ final class SeenKeys {
         }
         if (used >= slots.length / 4 * 3) {
             boolean isCrowded = alive >= slots.length / 2;
-            if (isCrowded && slots.length == mostSlots) {
+            if (isCrowded && slots.length == maxSlots) {
                 isFull = true;
                 return true;
             }

@@ -23,16 +23,16 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class SnapshotCatalogue {
     private final Path path;
-    private final CatalogueDirectory folder;
+    private final CatalogueDirectory directory;
     /** Held across the disk's work: two saves at a time would only slow each other down. */
     private final ReentrantLock saving = new ReentrantLock();
 
-    public SnapshotCatalogue(Path folder) {
-        this.path = folder;
-        this.folder = CatalogueDirectory.of(folder);
+    public SnapshotCatalogue(Path directory) {
+        this.path = directory;
+        this.directory = CatalogueDirectory.of(directory);
     }
 
-    public Path folder() {
+    public Path directory() {
         return path;
     }
 
@@ -48,8 +48,8 @@ public final class SnapshotCatalogue {
             throw new SaveInProgress();
         }
         try {
-            folder.create();
-            folder.sweep(order.node(), now);
+            directory.create();
+            directory.sweep(order.node(), now);
             SnapshotName name = freeName(order, now);
             Path part = path.resolve(name.text() + ".db" + CatalogueDirectory.PART);
             Path zip = path.resolve(name.text() + CatalogueDirectory.PART);
@@ -59,7 +59,7 @@ public final class SnapshotCatalogue {
                     compress(part, name, zip, progress);
                 }
                 Instant takenAt = name.takenAt().orElse(now);
-                folder.publish(
+                directory.publish(
                         order.isCompressed() ? zip : part,
                         name,
                         SnapshotDetails.of(order.node(), takenAt, order.tokenHash(), seen));
@@ -131,7 +131,7 @@ public final class SnapshotCatalogue {
     public List<SavedSnapshot> list() {
         try {
             List<SavedSnapshot> found = new ArrayList<>();
-            for (Path file : folder.files()) {
+            for (Path file : directory.files()) {
                 read(file).ifPresent(found::add);
             }
             found.sort(Comparator.comparing(SavedSnapshot::createdAt).thenComparing(SavedSnapshot::name));
@@ -145,7 +145,7 @@ public final class SnapshotCatalogue {
     private Optional<SavedSnapshot> read(Path file) throws IOException {
         try {
             var name = new SnapshotName(file.getFileName().toString());
-            Optional<SnapshotDetails> particulars = folder.particulars(name.text());
+            Optional<SnapshotDetails> particulars = directory.particulars(name.text());
             Instant changedAt = Files.getLastModifiedTime(file).toInstant();
             Instant createdAt =
                     particulars.map(SnapshotDetails::takenAt).or(name::takenAt).orElse(changedAt);
@@ -165,7 +165,7 @@ public final class SnapshotCatalogue {
             return false;
         }
         try {
-            folder.delete(name.text());
+            directory.delete(name.text());
             return true;
         } catch (IOException e) {
             throw new SnapshotInaccessible(path.resolve(name.text()), "delete", e);

@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 public record SnapshotName(String text) implements Comparable<SnapshotName> {
     public static final String COMPRESSED = ".zip";
     private static final Pattern TIMED = Pattern.compile(".*-(\\d{1,11})(\\.zip)?");
-    private static final int MOST_BYTES = 240;
+    private static final int MAX_BYTES = 240;
 
     /** @throws IllegalArgumentException when no file may be called so */
     public SnapshotName {
         if (text.isEmpty()
                 || text.startsWith(".")
-                || text.length() > MOST_BYTES
+                || text.length() > MAX_BYTES
                 || text.chars().anyMatch(each -> each == '/' || each < ' ')) {
             throw new IllegalArgumentException(
                     "a snapshot name must be a file name without a directory and must not start with a dot, got \"%s\""

@@ -46,9 +46,9 @@ final class ZipArchive {
     /**
      * Unpacks the single file.
      *
-     * @param mostBytes the size limit, because an archive can expand to any size
+     * @param maxBytes the size limit, because an archive can expand to any size
      */
-    static void unpack(Path zip, Path plain, long mostBytes) {
+    static void unpack(Path zip, Path plain, long maxBytes) {
         try (InputStream file = Files.newInputStream(zip);
                 ZipInputStream in = new ZipInputStream(file);
                 FileChannel channel = secretFile(plain);
@@ -56,9 +56,9 @@ final class ZipArchive {
             if (in.getNextEntry() == null) {
                 throw damaged(zip, "it is not a zip file, or it is empty");
             }
-            copy(in, out, mostBytes, done -> {});
+            copy(in, out, maxBytes, done -> {});
             if (in.read() >= 0) {
-                throw damaged(zip, "it contains more than %d bytes, which do not fit on the disk".formatted(mostBytes));
+                throw damaged(zip, "it contains more than %d bytes, which do not fit on the disk".formatted(maxBytes));
             }
         } catch (ZipException e) {
             throw damaged(zip, "it cannot be unpacked: " + e.getMessage());
@@ -77,12 +77,12 @@ final class ZipArchive {
         }
     }
 
-    private static void copy(InputStream in, OutputStream out, long mostBytes, LongConsumer progress)
+    private static void copy(InputStream in, OutputStream out, long maxBytes, LongConsumer progress)
             throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long done = 0;
-        while (done < mostBytes) {
-            int read = in.read(buffer, 0, (int) Math.min(BUFFER_BYTES, mostBytes - done));
+        while (done < maxBytes) {
+            int read = in.read(buffer, 0, (int) Math.min(BUFFER_BYTES, maxBytes - done));
             if (read < 0) {
                 return;
             }

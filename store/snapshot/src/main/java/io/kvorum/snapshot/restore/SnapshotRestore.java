@@ -37,9 +37,9 @@ public final class SnapshotRestore {
      * @return the revision of the new state
      * @throws SnapshotDamaged if the file is damaged; the caller must then delete the partial directory
      */
-    public static Revision into(Path dataFolder, Path snapshot, long jump) {
+    public static Revision into(Path dataDirectory, Path snapshot, long jump) {
         try (SnapshotFile file = SnapshotFile.open(snapshot);
-                RestoredState state = RestoredState.create(dataFolder, Files.size(snapshot))) {
+                RestoredState state = RestoredState.create(dataDirectory, Files.size(snapshot))) {
             Revision newest = copyRecords(snapshot, file, state);
             copy(file, EtcdBucket.LEASE, Table.LEASES, state);
             copy(file, EtcdBucket.AUTH, Table.AUTH, state);

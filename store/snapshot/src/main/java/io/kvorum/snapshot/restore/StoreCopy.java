@@ -45,8 +45,8 @@ public final class StoreCopy {
      * @throws io.kvorum.store.StoreException if the source cannot be read
      * @throws OperatorError if the copy has a different number of keys than the source
      */
-    public static Copied into(Path dataFolder, Store source, boolean isDatabase) {
-        try (RestoredState state = RestoredState.create(dataFolder, CONTENT_BYTES)) {
+    public static Copied into(Path dataDirectory, Store source, boolean isDatabase) {
+        try (RestoredState state = RestoredState.create(dataDirectory, CONTENT_BYTES)) {
             Revision at = source.readBarrier();
             Map<Long, Long> changes = new HashMap<>();
             Set<LeaseId> leases = new HashSet<>();

@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 /** Downloads an object to a file that only its owner can read, and verifies the checksum. Not thread-safe. */
 final class Download implements ResponseTransformer<GetObjectResponse, Long> {
     private static final int BUFFER_BYTES = 1 << 17;
-    private static final Set<StandardOpenOption> ANEW =
+    private static final Set<StandardOpenOption> AGAIN =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
 
     private final Path target;
@@ -32,7 +32,7 @@ final class Download implements ResponseTransformer<GetObjectResponse, Long> {
     @Override
     public Long transform(GetObjectResponse response, AbortableInputStream in) throws IOException {
         try (FileChannel out = FileChannel.open(
-                target, ANEW, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                target, AGAIN, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             MessageDigest digest = Sha256.digest();
             long size = copy(in, out, digest);
             out.force(true);

@@ -44,7 +44,7 @@ public final class S3Bucket implements AutoCloseable {
     /** An ETag that is derived from the content, of a simple or a multipart upload. Other ETags cannot be verified. */
     private static final Pattern TELLING_TAG = Pattern.compile("[0-9a-f]{32}(-\\d+)?");
 
-    private static final int MOST_LISTED = 100_000;
+    private static final int MAX_LISTED = 100_000;
 
     private final S3Settings settings;
     private final SdkHttpClient http;
@@ -127,7 +127,7 @@ public final class S3Bucket implements AutoCloseable {
                         .overrideConfiguration(deadline::limit));
                 page.contents().forEach(each -> snapshot(each).ifPresent(found::add));
                 next = Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
-            } while (next != null && found.size() < MOST_LISTED);
+            } while (next != null && found.size() < MAX_LISTED);
             found.sort(Comparator.comparing(BucketSnapshot::createdAt).thenComparing(BucketSnapshot::name));
             return found;
         });

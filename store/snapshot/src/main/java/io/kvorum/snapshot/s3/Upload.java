@@ -27,7 +27,7 @@ final class Upload {
     private static final int BUFFER_BYTES = 1 << 17;
     private static final long LEAST_PART_BYTES = 16L << 20;
     /** S3 allows 10,000. */
-    private static final long MOST_PARTS = 9_000;
+    private static final long MAX_PARTS = 9_000;
     /** A failed upload is aborted even after its own timeout. */
     private static final Duration ABORT_LIMIT = Duration.ofSeconds(20);
 
@@ -69,7 +69,7 @@ final class Upload {
                 .uploadId();
         boolean isComplete = false;
         try {
-            long partBytes = Math.max(LEAST_PART_BYTES, size / MOST_PARTS + 1);
+            long partBytes = Math.max(LEAST_PART_BYTES, size / MAX_PARTS + 1);
             List<CompletedPart> done = new ArrayList<>();
             MessageDigest tags = md5();
             for (long from = 0; from < size; from += partBytes) {

@@ -20,7 +20,7 @@ public final class SnapshotSchedule implements AutoCloseable {
     /** Limits the sleep, so that a clock change does not make the thread miss a scheduled time. */
     private static final Duration LONGEST_SLEEP = Duration.ofSeconds(20);
 
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CronTimes times;
     private final InstantSource clock;
@@ -101,7 +101,7 @@ public final class SnapshotSchedule implements AutoCloseable {
     public void close() {
         closing.countDown();
         try {
-            if (!thread.join(STOP_PATIENCE)) {
+            if (!thread.join(STOP_TIMEOUT)) {
                 LOG.atWarn().log("a scheduled snapshot is still in progress at shutdown; the next start cleans it up");
             }
         } catch (InterruptedException e) {

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DatabaseTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void whatWasWrittenIsReadWhateverTheShapeOfItsTrees() {
         for (int seed = 0; seed < 60; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             NavigableMap<Bytes, NavigableMap<Bytes, Bytes>> model = randomModel(random);
-            Path file = folder.resolve("seed-" + seed);
+            Path file = directory.resolve("seed-" + seed);
             write(file, model);
 
             assertThat(read(file)).as("seed %d", seed).isEqualTo(model);
@@ -34,13 +34,13 @@ class DatabaseTest {
         int buckets = random.nextInt(5);
         for (int i = 0; i < buckets; i++) {
             int entries = random.nextInt(3) == 0 ? random.nextInt(4) : random.nextInt(3000);
-            int mostKey = random.nextInt(4) == 0 ? 3000 : 1 + random.nextInt(40);
-            int mostValue = random.nextInt(4) == 0 ? 30_000 : 1 + random.nextInt(3000);
+            int maxKey = random.nextInt(4) == 0 ? 3000 : 1 + random.nextInt(40);
+            int maxValue = random.nextInt(4) == 0 ? 30_000 : 1 + random.nextInt(3000);
             NavigableMap<Bytes, Bytes> bucket = new TreeMap<>();
             for (int k = 0; k < entries; k++) {
                 bucket.put(
-                        bytes(random, 1 + random.nextInt(mostKey)),
-                        bytes(random, random.nextInt(50) == 0 ? random.nextInt(mostValue) : random.nextInt(200)));
+                        bytes(random, 1 + random.nextInt(maxKey)),
+                        bytes(random, random.nextInt(50) == 0 ? random.nextInt(maxValue) : random.nextInt(200)));
             }
             model.put(bytes(random, 1 + random.nextInt(12)), bucket);
         }
@@ -85,7 +85,7 @@ class DatabaseTest {
     @Test
     void leavesAreFilledToNineTenthsWhateverTheSizeOfTheValues() throws Exception {
         for (int valueBytes : new int[] {10, 100, 700, 1500, 2100, 3000, 5000, 9000}) {
-            Path file = folder.resolve("filled-" + valueBytes);
+            Path file = directory.resolve("filled-" + valueBytes);
             int entries = 20_000_000 / (valueBytes + 50);
             try (DatabaseWriter writer = DatabaseWriter.create(file)) {
                 writer.bucket(Bytes.utf8("key"));
@@ -104,7 +104,7 @@ class DatabaseTest {
 
     @Test
     void keysOutOfOrderAreRejected() {
-        try (DatabaseWriter writer = DatabaseWriter.create(folder.resolve("a"))) {
+        try (DatabaseWriter writer = DatabaseWriter.create(directory.resolve("a"))) {
             writer.bucket(Bytes.utf8("b"));
             writer.put(Bytes.utf8("k"), Bytes.EMPTY);
 
@@ -116,7 +116,7 @@ class DatabaseTest {
 
     @Test
     void olderMetaIsUsedWhenTheNewerIsTorn() throws Exception {
-        Path file = folder.resolve("a");
+        Path file = directory.resolve("a");
         NavigableMap<Bytes, NavigableMap<Bytes, Bytes>> model = randomModel(new SplittableRandom(8));
         write(file, model);
         byte[] bytes = Files.readAllBytes(file);
@@ -128,7 +128,7 @@ class DatabaseTest {
 
     @Test
     void unfinishedFileIsRejected() {
-        Path file = folder.resolve("a");
+        Path file = directory.resolve("a");
         try (DatabaseWriter writer = DatabaseWriter.create(file)) {
             writer.bucket(Bytes.utf8("b"));
             for (int i = 0; i < 20_000; i++) {
@@ -143,7 +143,7 @@ class DatabaseTest {
 
     @Test
     void metasThatPointAnywhereDoNoHarm() throws Exception {
-        Path file = folder.resolve("a");
+        Path file = directory.resolve("a");
         write(file, randomModel(new SplittableRandom(9)));
         byte[] whole = Files.readAllBytes(file);
         Meta meta = Meta.read(whole).orElseThrow();

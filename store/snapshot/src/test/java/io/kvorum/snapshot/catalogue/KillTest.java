@@ -22,10 +22,10 @@ class KillTest {
     @Test
     void whatIsListedAfterAKillIsWholeAndTheNextSaveTidiesUp() throws Exception {
         var random = new SplittableRandom(5);
-        Path folder = base.resolve("snapshots");
-        var catalogue = new SnapshotCatalogue(folder);
+        Path directory = base.resolve("snapshots");
+        var catalogue = new SnapshotCatalogue(directory);
         for (int round = 0; round < ROUNDS; round++) {
-            Process child = child(folder, round);
+            Process child = child(directory, round);
             try (var said = child.inputReader()) {
                 assertThat(said.readLine()).isEqualTo("saving");
                 child.waitFor(random.nextInt(400), TimeUnit.MILLISECONDS);
@@ -41,11 +41,11 @@ class KillTest {
             }
         }
         catalogue.save(order(false), content(1), Instant.ofEpochSecond(1_800_000_000), (step, done) -> {});
-        assertThat(names(folder)).hasSameSizeAs(catalogue.list()).noneMatch(each -> each.endsWith(".part"));
-        assertThat(names(base.resolve(".metadata"))).hasSameElementsAs(names(folder));
+        assertThat(names(directory)).hasSameSizeAs(catalogue.list()).noneMatch(each -> each.endsWith(".part"));
+        assertThat(names(base.resolve(".metadata"))).hasSameElementsAs(names(directory));
     }
 
-    private static Process child(Path folder, int round) throws Exception {
+    private static Process child(Path directory, int round) throws Exception {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
@@ -53,7 +53,7 @@ class KillTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         KillTest.class.getName(),
-                        folder.toString(),
+                        directory.toString(),
                         Integer.toString(round))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -82,8 +82,8 @@ class KillTest {
         return content;
     }
 
-    private static List<String> names(Path folder) throws Exception {
-        try (Stream<Path> found = Files.list(folder)) {
+    private static List<String> names(Path directory) throws Exception {
+        try (Stream<Path> found = Files.list(directory)) {
             return found.map(each -> each.getFileName().toString()).sorted().toList();
         }
     }

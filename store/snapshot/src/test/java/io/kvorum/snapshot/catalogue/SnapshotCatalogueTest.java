@@ -28,13 +28,13 @@ class SnapshotCatalogueTest {
     @TempDir
     private Path base;
 
-    private Path folder;
+    private Path directory;
     private SnapshotCatalogue catalogue;
 
     @BeforeEach
     void openCatalogue() {
-        folder = base.resolve("snapshots");
-        catalogue = new SnapshotCatalogue(folder);
+        directory = base.resolve("snapshots");
+        catalogue = new SnapshotCatalogue(directory);
     }
 
     @Test
@@ -44,11 +44,11 @@ class SnapshotCatalogueTest {
         assertThat(saved.name().text()).isEqualTo("etcd-snapshot-h1-" + NOON.getEpochSecond());
         assertThat(saved.createdAt()).isEqualTo(NOON);
         assertThat(saved.location())
-                .isEqualTo("file://" + folder.resolve(saved.name().text()));
+                .isEqualTo("file://" + directory.resolve(saved.name().text()));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(saved.file())))
                 .isEqualTo("rw-------");
         assertThat(catalogue.list()).containsExactly(saved);
-        assertThat(filesIn(folder)).containsExactly(saved.name().text());
+        assertThat(filesIn(directory)).containsExactly(saved.name().text());
     }
 
     @Test
@@ -83,7 +83,7 @@ class SnapshotCatalogueTest {
         assertThat(zip.name().text()).endsWith(".zip");
         assertThat(zip.sizeBytes()).isLessThan(plain.sizeBytes());
         assertThat(SnapshotCatalogue.inspect(zip.file())).isEqualTo(SnapshotCatalogue.inspect(plain.file()));
-        assertThat(filesIn(folder)).hasSize(2);
+        assertThat(filesIn(directory)).hasSize(2);
     }
 
     @Test
@@ -94,20 +94,20 @@ class SnapshotCatalogueTest {
         var order = new SaveOptions("etcd-snapshot", "h1", false, "");
 
         assertThatThrownBy(() -> catalogue.save(order, broken, NOON, NOBODY)).hasMessage("broken");
-        assertThat(filesIn(folder)).isEmpty();
+        assertThat(filesIn(directory)).isEmpty();
         assertThat(catalogue.list()).isEmpty();
     }
 
     @Test
     void concurrentSaveIsRejected() throws Exception {
         var order = new SaveOptions("etcd-snapshot", "h1", false, "");
-        var refused = new AtomicReference<Throwable>();
+        var rejected = new AtomicReference<Throwable>();
         SaveProgress meanwhile = (step, done) -> {
             var second = Thread.ofPlatform().start(() -> {
                 try {
                     catalogue.save(order, content(), NOON, NOBODY);
                 } catch (SaveInProgress e) {
-                    refused.set(e);
+                    rejected.set(e);
                 }
             });
             try {
@@ -119,20 +119,20 @@ class SnapshotCatalogueTest {
 
         catalogue.save(order, content(), NOON, meanwhile);
 
-        assertThat(refused.get()).isInstanceOf(SaveInProgress.class);
+        assertThat(rejected.get()).isInstanceOf(SaveInProgress.class);
         assertThat(catalogue.list()).hasSize(1);
     }
 
     @Test
     void filesOfAKilledProcessAreHiddenAndDeletedByTheNextSave() throws Exception {
         save("etcd-snapshot", NOON, false);
-        Files.writeString(folder.resolve("etcd-snapshot-h1-1.db.part"), "half");
+        Files.writeString(directory.resolve("etcd-snapshot-h1-1.db.part"), "half");
         Files.writeString(base.resolve(".metadata/etcd-snapshot-h1-1"), "{}");
 
         assertThat(catalogue.list()).hasSize(1);
         save("etcd-snapshot", NOON.plusSeconds(1), false);
 
-        assertThat(filesIn(folder)).hasSize(2);
+        assertThat(filesIn(directory)).hasSize(2);
         assertThat(filesIn(base.resolve(".metadata"))).hasSize(2);
     }
 
@@ -166,7 +166,7 @@ class SnapshotCatalogueTest {
     void filesOfOtherNamesAndNodesAreLeftAlone() throws IOException {
         save("before-upgrade", NOON, false);
         catalogue.save(new SaveOptions("before", "h2", false, ""), content(), NOON, NOBODY);
-        Path unfinished = Files.createFile(folder.resolve("before-h2-1.db.part"));
+        Path unfinished = Files.createFile(directory.resolve("before-h2-1.db.part"));
 
         save("before", NOON, false);
 
@@ -198,7 +198,7 @@ class SnapshotCatalogueTest {
     @Test
     void aFileWithoutParticularsIsListedToo() throws Exception {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
-        Files.copy(saved.file(), folder.resolve("from-elsewhere-1770638400"));
+        Files.copy(saved.file(), directory.resolve("from-elsewhere-1770638400"));
         Files.writeString(base.resolve(".metadata/from-elsewhere-1770638400"), "no JSON");
 
         assertThat(catalogue.list())
@@ -249,8 +249,8 @@ class SnapshotCatalogueTest {
                 .put("/registry/example.com/widgets/default/w");
     }
 
-    private static List<String> filesIn(Path folder) {
-        try (Stream<Path> found = Files.list(folder)) {
+    private static List<String> filesIn(Path directory) {
+        try (Stream<Path> found = Files.list(directory)) {
             return found.map(each -> each.getFileName().toString()).sorted().toList();
         } catch (java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
@@ -259,8 +259,8 @@ class SnapshotCatalogueTest {
 
     @Test
     void partialFileOfAnotherNodeIsDeletedAfterADay() throws IOException {
-        Path part =
-                Files.writeString(Files.createDirectories(folder).resolve("etcd-snapshot-renamed-1.db.part"), "half");
+        Path part = Files.writeString(
+                Files.createDirectories(directory).resolve("etcd-snapshot-renamed-1.db.part"), "half");
         Files.setLastModifiedTime(part, FileTime.from(NOON));
 
         save("etcd-snapshot", NOON.plusSeconds(3600), false);

@@ -19,7 +19,7 @@ class SnapshotFuzzTest {
     private static final int ROUNDS = 600 * Integer.getInteger("fuzz.scale", 1);
     private static final int TRAILER = 32;
     /** Inspecting such a small file must not allocate more, whatever lengths it declares. */
-    private static final long MOST_ALLOCATED = 64L << 20;
+    private static final long MAX_ALLOCATED = 64L << 20;
 
     @TempDir
     private Path base;
@@ -52,7 +52,7 @@ class SnapshotFuzzTest {
         byte[] original = Files.readAllBytes(file);
         var random = new SplittableRandom(seed);
         var memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        int refused = 0;
+        int rejected = 0;
         for (int round = 0; round < ROUNDS; round++) {
             byte[] bytes = mutated(original, random);
             if (isSealedAgain) {
@@ -63,13 +63,13 @@ class SnapshotFuzzTest {
             try {
                 judge.judge(SnapshotCatalogue.inspect(file));
             } catch (SnapshotDamaged e) {
-                refused++;
+                rejected++;
             }
             assertThat(memory.getCurrentThreadAllocatedBytes() - before)
                     .as("seed %d, round %d", seed, round)
-                    .isLessThan(MOST_ALLOCATED);
+                    .isLessThan(MAX_ALLOCATED);
         }
-        assertThat(refused).isGreaterThan(ROUNDS / 10);
+        assertThat(rejected).isGreaterThan(ROUNDS / 10);
     }
 
     private static byte[] mutated(byte[] original, SplittableRandom random) {

@@ -27,7 +27,7 @@ class SizelessServerTest {
     private static final SnapshotName NAME = new SnapshotName("on-demand-h1-1770000000");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Map<String, byte[]> objects = new ConcurrentHashMap<>();
     private HttpServer server;
@@ -81,18 +81,18 @@ class SizelessServerTest {
 
     @Test
     void snapshotIsReadBackWhenTheServerReportsNoSize() throws IOException {
-        Path file = Files.writeString(folder.resolve("sent"), "a snapshot");
+        Path file = Files.writeString(directory.resolve("sent"), "a snapshot");
         var saved = new SavedSnapshot(NAME, file, Files.size(file), Instant.EPOCH, Optional.empty());
 
         bucket.upload(saved, done -> {});
-        bucket.download(NAME, folder.resolve("back"));
+        bucket.download(NAME, directory.resolve("back"));
 
-        assertThat(folder.resolve("back")).hasSameBinaryContentAs(file);
+        assertThat(directory.resolve("back")).hasSameBinaryContentAs(file);
     }
 
     @Test
     void whatArrivedOtherwiseIsFoundOutAllTheSame() throws IOException {
-        Path file = Files.writeString(folder.resolve("sent"), "a snapshot");
+        Path file = Files.writeString(directory.resolve("sent"), "a snapshot");
         var saved = new SavedSnapshot(NAME, file, Files.size(file), Instant.EPOCH, Optional.empty());
         server.removeContext("/");
         server.createContext("/", exchange -> {

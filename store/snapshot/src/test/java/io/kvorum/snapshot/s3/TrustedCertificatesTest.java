@@ -25,13 +25,13 @@ final class TrustedCertificatesTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void hostCasAreTrustedInAdditionToJavas() throws IOException {
-        Path bundle = Files.writeString(folder.resolve("ca-certificates.crt"), SITE);
+        Path bundle = Files.writeString(directory.resolve("ca-certificates.crt"), SITE);
 
-        assertThat(subjects("", List.of(folder.resolve("none"), bundle))).contains("CN=site");
+        assertThat(subjects("", List.of(directory.resolve("none"), bundle))).contains("CN=site");
         assertThat(subjects("", List.of())).isNotEmpty().doesNotContain("CN=site");
     }
 
@@ -42,7 +42,7 @@ final class TrustedCertificatesTest {
 
     @Test
     void javaCasAreTrustedWhenTheHostCasCannotBeRead() throws IOException {
-        Path bundle = Files.writeString(folder.resolve("ca-certificates.crt"), "-----BEGIN CERTIFICATE-----\nno\n");
+        Path bundle = Files.writeString(directory.resolve("ca-certificates.crt"), "-----BEGIN CERTIFICATE-----\nno\n");
 
         assertThat(subjects("", List.of(bundle))).isNotEmpty();
     }

@@ -36,7 +36,7 @@ record PostgresAddress(String hosts, String user, String password, String databa
         String authority = slash < 0 ? address : address.substring(0, slash);
         int at = authority.lastIndexOf('@');
         String hosts = authority.substring(at + 1);
-        refuseCutOff(hosts, slash < 0 ? "" : address.substring(slash + 1));
+        rejectCutOff(hosts, slash < 0 ? "" : address.substring(slash + 1));
         String host = parameters.getOrDefault("host", "");
         if (host.startsWith("/")) {
             throw new OperatorError("--datastore-endpoint: PostgreSQL is supported only over TCP, not over the socket "
@@ -67,7 +67,7 @@ record PostgresAddress(String hosts, String user, String password, String databa
     }
 
     /** A password with a slash would be parsed as a port and a database name, which are printed. */
-    private static void refuseCutOff(String hosts, String database) {
+    private static void rejectCutOff(String hosts, String database) {
         boolean areHosts = Stream.of(hosts.split(","))
                 .allMatch(one -> HOST_AND_PORT.matcher(one).matches());
         if (!areHosts || database.contains("@")) {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class SqliteCheckpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteCheckpoints.class);
     static final int COMMITS_A_LOOK = 64;
-    private static final int MOST_ROUNDS = 8;
+    private static final int MAX_ROUNDS = 8;
     /** The fraction of a full log that a commit may checkpoint itself. */
     private static final int REST = 256;
 
@@ -127,7 +127,7 @@ final class SqliteCheckpoints implements AutoCloseable {
         if (progress.pages() < due) {
             return false;
         }
-        for (int round = 0; round < MOST_ROUNDS && progress.left() > due / REST; round++) {
+        for (int round = 0; round < MAX_ROUNDS && progress.left() > due / REST; round++) {
             checkpoint(statement, "PASSIVE");
             // SQLite syncs the file only when a checkpoint completes, which concurrent writes prevent
             file.sync();

@@ -26,7 +26,7 @@ import org.sqlite.SQLiteException;
 /** SQLite: one file, one server. */
 public class SqliteDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteDialect.class);
-    private static final String LIBRARY_FOLDER = "org.sqlite.tmpdir";
+    private static final String LIBRARY_DIRECTORY = "org.sqlite.tmpdir";
     private static final int BUSY_MILLIS = 10_000;
     /** Even the smallest change writes one table page and one index page. Large values use several pages. */
     public static final int PAGE_BYTES = 2048;
@@ -80,21 +80,21 @@ public class SqliteDialect implements Dialect {
     /** Checks that no other process has the file open, drops the indexes that only K3s needs, and enables shrinking of the file. */
     @Override
     public void prepare() throws SQLException {
-        Path folder = file.toAbsolutePath().resolveSibling("");
+        Path directory = file.toAbsolutePath().resolveSibling("");
         try {
-            if (!Files.isDirectory(folder)) { // this may create the data directory of a new server
-                Files.createDirectories(folder, mode("rwx------"));
+            if (!Files.isDirectory(directory)) { // this may create the data directory of a new server
+                Files.createDirectories(directory, mode("rwx------"));
             }
             if (!Files.exists(file)) { // it will contain Secrets, and the write-ahead log inherits its mode
                 Files.createFile(file, mode("rw-------"));
             }
-            deleteOldLibraries(folder);
+            deleteOldLibraries(directory);
         } catch (IOException e) {
             throw new OperatorError("the directory of " + file + " cannot be created: " + e.getMessage(), e);
         }
         // otherwise the driver unpacks its library into /tmp, which may be mounted noexec
-        if (System.getProperty(LIBRARY_FOLDER) == null) {
-            System.setProperty(LIBRARY_FOLDER, folder.toString());
+        if (System.getProperty(LIBRARY_DIRECTORY) == null) {
+            System.setProperty(LIBRARY_DIRECTORY, directory.toString());
         }
         SQLiteConfig alone = new SQLiteConfig();
         alone.setBusyTimeout(BUSY_MILLIS);
@@ -113,8 +113,8 @@ public class SqliteDialect implements Dialect {
     }
 
     /** Deletes the native libraries that the driver unpacked for killed processes. */
-    private static void deleteOldLibraries(Path folder) throws IOException {
-        try (DirectoryStream<Path> old = Files.newDirectoryStream(folder, "sqlite-*-libsqlitejdbc.so*")) {
+    private static void deleteOldLibraries(Path directory) throws IOException {
+        try (DirectoryStream<Path> old = Files.newDirectoryStream(directory, "sqlite-*-libsqlitejdbc.so*")) {
             for (Path library : old) {
                 Files.deleteIfExists(library);
             }

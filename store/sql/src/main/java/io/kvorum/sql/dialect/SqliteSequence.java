@@ -10,14 +10,14 @@ import java.sql.SQLException;
  */
 public final class SqliteSequence {
     /** The number of revisions that K3s may skip after a server was killed. */
-    public static final int MOST_AHEAD = 64;
+    public static final int MAX_AHEAD = 64;
 
     private long reserved;
 
     /** @param newest the ID of the last row; a rollback leaves this count too high, which costs a few writes */
     void added(Connection connection, long newest) throws SQLException {
         if (newest > reserved) {
-            reserved = newest + MOST_AHEAD;
+            reserved = newest + MAX_AHEAD;
             set(connection, newest, reserved);
         }
     }
@@ -34,7 +34,7 @@ public final class SqliteSequence {
                 "UPDATE sqlite_sequence SET seq = ? WHERE name = 'kine' AND seq BETWEEN ? AND ?")) {
             statement.setLong(1, count);
             statement.setLong(2, newest);
-            statement.setLong(3, newest + MOST_AHEAD);
+            statement.setLong(3, newest + MAX_AHEAD);
             statement.executeUpdate();
         }
     }

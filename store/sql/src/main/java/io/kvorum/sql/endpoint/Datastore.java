@@ -28,29 +28,29 @@ public sealed interface Datastore {
     record MySql(Endpoint endpoint, TlsFiles tls) implements Datastore {}
 
     /** K3s's default database of a single server. */
-    static Sqlite defaultIn(Path serverFolder) {
-        return new Sqlite(serverFolder.resolve("db/state.db"), Map.of());
+    static Sqlite defaultIn(Path serverDirectory) {
+        return new Sqlite(serverDirectory.resolve("db/state.db"), Map.of());
     }
 
     /**
      * Parses the flags.
      *
-     * @param serverFolder {@code server} in the data directory, which contains the default {@code db/state.db} and is the base of
+     * @param serverDirectory {@code server} in the data directory, which contains the default {@code db/state.db} and is the base of
      *     relative paths
      * @return empty if the endpoint is an etcd cluster
      * @throws OperatorError if the flags specify an unsupported datastore
      */
-    static Optional<Datastore> parse(DatastoreFlags flags, Path serverFolder) {
+    static Optional<Datastore> parse(DatastoreFlags flags, Path serverDirectory) {
         String endpoint = flags.endpoint();
         return switch (Endpoint.schemeOf(endpoint)) {
             case "http", "https" -> Optional.empty();
-            case "sqlite" -> Optional.of(sqlite(new Endpoint(endpoint).withoutScheme(), serverFolder));
+            case "sqlite" -> Optional.of(sqlite(new Endpoint(endpoint).withoutScheme(), serverDirectory));
             case "postgres", "postgresql" ->
-                Optional.of(new PostgreSql(new Endpoint(endpoint), tls(flags, serverFolder)));
-            case "mysql" -> Optional.of(new MySql(new Endpoint(endpoint), tls(flags, serverFolder)));
+                Optional.of(new PostgreSql(new Endpoint(endpoint), tls(flags, serverDirectory)));
+            case "mysql" -> Optional.of(new MySql(new Endpoint(endpoint), tls(flags, serverDirectory)));
             default -> {
                 if (endpoint.isEmpty() || endpoint.equals("sqlite")) {
-                    yield Optional.of(defaultIn(serverFolder));
+                    yield Optional.of(defaultIn(serverDirectory));
                 }
                 // without the text: where a scheme is misspelt, a password may follow
                 throw new OperatorError(
@@ -61,7 +61,7 @@ public sealed interface Datastore {
         };
     }
 
-    private static Sqlite sqlite(String address, Path serverFolder) {
+    private static Sqlite sqlite(String address, Path serverDirectory) {
         int query = address.indexOf('?');
         String path = query < 0 ? address : address.substring(0, query);
         Map<String, String> parameters = new TreeMap<>();
@@ -73,7 +73,7 @@ public sealed interface Datastore {
                 }
             }
         }
-        Path file = path.isEmpty() ? defaultIn(serverFolder).file() : serverFolder.resolve(path);
+        Path file = path.isEmpty() ? defaultIn(serverDirectory).file() : serverDirectory.resolve(path);
         return new Sqlite(file, parameters);
     }
 
@@ -85,17 +85,17 @@ public sealed interface Datastore {
         }
     }
 
-    private static TlsFiles tls(DatastoreFlags flags, Path serverFolder) {
+    private static TlsFiles tls(DatastoreFlags flags, Path serverDirectory) {
         if (flags.certFile().isEmpty() != flags.keyFile().isEmpty()) {
             throw new OperatorError("--datastore-certfile and --datastore-keyfile must be set together");
         }
         return new TlsFiles(
-                path(flags.caFile(), serverFolder),
-                path(flags.certFile(), serverFolder),
-                path(flags.keyFile(), serverFolder));
+                path(flags.caFile(), serverDirectory),
+                path(flags.certFile(), serverDirectory),
+                path(flags.keyFile(), serverDirectory));
     }
 
-    private static @Nullable Path path(String text, Path serverFolder) {
-        return text.isEmpty() ? null : serverFolder.resolve(text);
+    private static @Nullable Path path(String text, Path serverDirectory) {
+        return text.isEmpty() ? null : serverDirectory.resolve(text);
     }
 }

@@ -31,15 +31,15 @@ import org.slf4j.LoggerFactory;
 public final class KineTable {
     private static final Logger LOG = LoggerFactory.getLogger(KineTable.class);
     /** Limits the values that are read or inserted at once, because a row may have megabytes. */
-    private static final long MOST_BYTES_AT_ONCE = 4 << 20;
+    private static final long MAX_BYTES_AT_ONCE = 4 << 20;
     /** Up to this many rows are read without checking their sizes first. */
     private static final int FEW_ROWS = 4;
     /** The number of keys whose last rows one statement reads. Must be a power of two. */
-    private static final int MOST_KEYS_AT_ONCE = 64;
+    private static final int MAX_KEYS_AT_ONCE = 64;
     /** The number of rows that one statement inserts, because databases limit the number of parameters. */
-    private static final int MOST_ROWS_AT_ONCE = 128;
+    private static final int MAX_ROWS_AT_ONCE = 128;
     /** The number of rows that one statement deletes, because client writes wait for it. */
-    public static final int MOST_REMOVED_AT_ONCE = 20;
+    public static final int MAX_REMOVED_AT_ONCE = 20;
 
     /** Reads the latest writes, including those of the current transaction. */
     public static final long NEWEST = Long.MAX_VALUE;
@@ -121,8 +121,8 @@ public final class KineTable {
             }
         }
         List<Row> rows = new ArrayList<>();
-        for (int from = 0; from < wanted.size(); from += MOST_KEYS_AT_ONCE) {
-            readLast(wanted.subList(from, Math.min(wanted.size(), from + MOST_KEYS_AT_ONCE)), rows);
+        for (int from = 0; from < wanted.size(); from += MAX_KEYS_AT_ONCE) {
+            readLast(wanted.subList(from, Math.min(wanted.size(), from + MAX_KEYS_AT_ONCE)), rows);
         }
         return rows;
     }
@@ -155,7 +155,7 @@ public final class KineTable {
         if (range.range().isSingle()) {
             return answer(range, last(new Key(range.range().start()), at));
         }
-        long most = RangeSelection.mostNeeded(range);
+        long most = RangeSelection.maxNeeded(range);
         List<KeyValue> items = new ArrayList<>();
         for (Row row : standing(
                 range.range(), at, most, RangeSelection.needsValues(range) ? COLUMNS : COLUMNS_WITHOUT_VALUE)) {
@@ -184,7 +184,7 @@ public final class KineTable {
             sizes(
                     range.range(),
                     at,
-                    Math.min(RangeSelection.mostNeeded(range), MAX_SIZED_ROWS),
+                    Math.min(RangeSelection.maxNeeded(range), MAX_SIZED_ROWS),
                     (keyBytes, valueBytes) -> {
                         budget.charge(keyBytes + (needsValues ? valueBytes : 0));
                         return true;
@@ -277,25 +277,25 @@ public final class KineTable {
     }
 
     /** The changes after a revision, in order, without kine's internal rows. Returns fewer than requested if they are large. */
-    public Changes changes(long behind, long upTo, int mostRows) throws SQLException {
-        boolean areFew = Math.min(mostRows, upTo - behind) <= FEW_ROWS;
-        return read(behind, areFew ? upTo : lastOfSize(behind, upTo, mostRows), mostRows);
+    public Changes changes(long behind, long upTo, int maxRows) throws SQLException {
+        boolean areFew = Math.min(maxRows, upTo - behind) <= FEW_ROWS;
+        return read(behind, areFew ? upTo : lastOfSize(behind, upTo, maxRows), maxRows);
     }
 
     /** @return the last ID that keeps the rows within the read limit, but at least that of the first row */
-    private long lastOfSize(long behind, long upTo, int mostRows) throws SQLException {
+    private long lastOfSize(long behind, long upTo, int maxRows) throws SQLException {
         PreparedStatement statement = prepared(
                 "SELECT kv.id, COALESCE(LENGTH(kv.value), 0),"
                         + " COALESCE(LENGTH(kv.old_value), 0) FROM kine kv WHERE kv.id > ? AND kv.id <= ? ORDER BY kv.id LIMIT ?");
         statement.setLong(1, behind);
         statement.setLong(2, upTo);
-        statement.setLong(3, mostRows);
+        statement.setLong(3, maxRows);
         long last = behind;
         long bytes = 0;
         try (ResultSet found = statement.executeQuery()) {
             while (found.next()) {
                 bytes += found.getLong(2) + found.getLong(3);
-                if (bytes > MOST_BYTES_AT_ONCE && last > behind) {
+                if (bytes > MAX_BYTES_AT_ONCE && last > behind) {
                     return last;
                 }
                 last = found.getLong(1);
@@ -304,12 +304,12 @@ public final class KineTable {
         return upTo;
     }
 
-    private Changes read(long behind, long upTo, int mostRows) throws SQLException {
+    private Changes read(long behind, long upTo, int maxRows) throws SQLException {
         PreparedStatement statement = prepared("SELECT " + COLUMNS
                 + ", kv.old_value FROM kine kv WHERE kv.id > ? AND kv.id <= ? ORDER BY kv.id LIMIT ?");
         statement.setLong(1, behind);
         statement.setLong(2, upTo);
-        statement.setLong(3, mostRows);
+        statement.setLong(3, maxRows);
         List<Row> rows = new ArrayList<>();
         int seen = 0;
         long last = behind;
@@ -322,7 +322,7 @@ public final class KineTable {
                 }
             }
         }
-        return new Changes(seen < mostRows ? upTo : last, rows);
+        return new Changes(seen < maxRows ? upTo : last, rows);
     }
 
     /**
@@ -351,7 +351,7 @@ public final class KineTable {
     }
 
     /** @throws StoreException.Invalid when the table cannot hold such a key */
-    void refuseUnwritable(Key key) {
+    void rejectUnwritable(Key key) {
         names.toWrite(key);
     }
 
@@ -364,7 +364,7 @@ public final class KineTable {
             statement.addBatch();
             count++;
             bytes += row.value().length() + row.oldBytes();
-            if (count == MOST_ROWS_AT_ONCE || bytes > MOST_BYTES_AT_ONCE) {
+            if (count == MAX_ROWS_AT_ONCE || bytes > MAX_BYTES_AT_ONCE) {
                 executeBatch(statement);
                 count = 0;
                 bytes = 0;
@@ -466,11 +466,11 @@ public final class KineTable {
         return ids;
     }
 
-    /** @param ids at most {@link #MOST_REMOVED_AT_ONCE} */
+    /** @param ids at most {@link #MAX_REMOVED_AT_ONCE} */
     public void remove(List<Long> ids) throws SQLException {
         PreparedStatement statement = prepared("DELETE FROM kine WHERE id IN ("
-                + String.join(", ", Collections.nCopies(MOST_REMOVED_AT_ONCE, "?")) + ")");
-        for (int i = 0; i < MOST_REMOVED_AT_ONCE; i++) {
+                + String.join(", ", Collections.nCopies(MAX_REMOVED_AT_ONCE, "?")) + ")");
+        for (int i = 0; i < MAX_REMOVED_AT_ONCE; i++) {
             statement.setLong(i + 1, ids.get(Math.min(i, ids.size() - 1)));
         }
         statement.executeUpdate();

@@ -45,8 +45,8 @@ public final class PendingRows {
     }
 
     /** @throws StoreException.Invalid when the table cannot hold such a key */
-    void refuseUnwritable(Key key) {
-        table.refuseUnwritable(key);
+    void rejectUnwritable(Key key) {
+        table.rejectUnwritable(key);
     }
 
     void add(Row row) {

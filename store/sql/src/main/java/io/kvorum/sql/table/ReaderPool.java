@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A small pool of read connections, opened on demand. Callers wait if all are in use. Thread-safe. */
 public final class ReaderPool implements AutoCloseable {
     private final Dialect dialect;
-    private final Duration patience;
+    private final Duration timeout;
     private final Semaphore permits;
     private final PageCounts pageCounts = new PageCounts();
     /** Guarded by itself. */
@@ -21,9 +21,9 @@ public final class ReaderPool implements AutoCloseable {
 
     private boolean isClosed;
 
-    public ReaderPool(Dialect dialect, int most, Duration patience) {
+    public ReaderPool(Dialect dialect, int most, Duration timeout) {
         this.dialect = dialect;
-        this.patience = patience;
+        this.timeout = timeout;
         this.permits = new Semaphore(most, true);
     }
 
@@ -67,7 +67,7 @@ public final class ReaderPool implements AutoCloseable {
 
     private void awaitTurn() {
         try {
-            if (!permits.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!permits.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StoreException.Busy();
             }
         } catch (InterruptedException e) {

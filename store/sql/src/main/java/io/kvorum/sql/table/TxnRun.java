@@ -63,7 +63,7 @@ public final class TxnRun {
         Path path = decide(txn);
         List<List<Key>> writes = new ArrayList<>();
         plan(path, writes);
-        refuseTwice(isPutIn(deleted.stream().filter(range -> range.end() != null)));
+        rejectTwice(isPutIn(deleted.stream().filter(range -> range.end() != null)));
         writesTwice = isPutIn(deleted.stream());
         giveIds(writes);
         OperationResult.OfTxn answer = run(path);
@@ -150,10 +150,10 @@ public final class TxnRun {
         for (Operation operation : path.branch()) {
             switch (operation) {
                 case Operation.Put put -> {
-                    rows.refuseUnwritable(put.key());
-                    refuseMissing(put);
+                    rows.rejectUnwritable(put.key());
+                    rejectMissing(put);
                     last(put.key());
-                    refuseTwice(!this.put.add(put.key()));
+                    rejectTwice(!this.put.add(put.key()));
                     writes.add(List.of(put.key()));
                 }
                 case Operation.DeleteRange delete -> {
@@ -161,7 +161,7 @@ public final class TxnRun {
                     writes.add(keysIn(delete.range()));
                 }
                 case Operation.Range range -> {
-                    refuseUnreadable(range.at().value());
+                    rejectUnreadable(range.at().value());
                     charge(range);
                 }
                 case Operation.Txn ignored -> plan(path.nested().get(nested++), writes);
@@ -170,19 +170,19 @@ public final class TxnRun {
     }
 
     /** Nested transactions can write a key twice in ways that the rules do not detect. */
-    private static void refuseTwice(boolean isTwice) {
+    private static void rejectTwice(boolean isTwice) {
         if (isTwice) {
             throw new StoreException.Invalid("duplicate key given in txn request");
         }
     }
 
-    private void refuseMissing(Operation.Put put) throws SQLException {
+    private void rejectMissing(Operation.Put put) throws SQLException {
         if ((put.keepsValue() || put.keepsLease()) && standing(put.key()) == null) {
             throw new StoreException.Invalid("key not found");
         }
     }
 
-    private void refuseUnreadable(long at) {
+    private void rejectUnreadable(long at) {
         if (at > newest) {
             throw new StoreException.FutureRevision(new Revision(at), new Revision(newest));
         }

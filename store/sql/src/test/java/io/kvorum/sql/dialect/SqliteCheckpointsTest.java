@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SqliteCheckpointsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int PAGES = 500;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private SqliteDialect dialect;
     private SqliteCheckpoints checkpoints;
@@ -32,7 +32,7 @@ class SqliteCheckpointsTest {
 
     @BeforeEach
     void open() throws SQLException {
-        dialect = new SqliteDialect(folder.resolve("state.db"));
+        dialect = new SqliteDialect(directory.resolve("state.db"));
         dialect.prepare();
         checkpoints = new SqliteCheckpoints(dialect::connect, this::syncFile, PAGES * SqliteDialect.PAGE_BYTES);
         writing = dialect.connect();
@@ -86,7 +86,7 @@ class SqliteCheckpointsTest {
     }
 
     private void await(Condition condition) throws SQLException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             assertThat(System.nanoTime()).as("%s", log()).isLessThan(deadline);
             LockSupport.parkNanos(1_000_000);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SqliteWalTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path database;
     private Path file;
@@ -26,9 +26,9 @@ class SqliteWalTest {
 
     @BeforeEach
     void aDatabaseWithALog() throws IOException {
-        folder = folder.toRealPath();
-        database = Files.createFile(folder.resolve("state.db"));
-        file = Files.createFile(folder.resolve("state.db-wal"));
+        directory = directory.toRealPath();
+        database = Files.createFile(directory.resolve("state.db"));
+        file = Files.createFile(directory.resolve("state.db-wal"));
         log = new SqliteWal(database);
     }
 
@@ -49,7 +49,9 @@ class SqliteWalTest {
                 }
             }
         }
-        return found.stream().filter(name -> name.startsWith(folder.toString())).toList();
+        return found.stream()
+                .filter(name -> name.startsWith(directory.toString()))
+                .toList();
     }
 
     @Test
@@ -105,7 +107,7 @@ class SqliteWalTest {
 
     @Test
     void noWriteIsDurableAfterTheDatabaseFileFailedToSync() throws IOException {
-        Path unfit = Files.createSymbolicLink(folder.resolve("unfit.db"), Path.of("/dev/null"));
+        Path unfit = Files.createSymbolicLink(directory.resolve("unfit.db"), Path.of("/dev/null"));
         try (SqliteWal beside = new SqliteWal(unfit)) {
             beside.open();
             beside.sync();
@@ -141,13 +143,13 @@ class SqliteWalTest {
 
     @Test
     void theLogOfANewDatabaseIsOpenBeforeAnythingIsWritten() throws Exception {
-        try (SqliteDialect dialect = new SqliteDialect(folder.resolve("new.db"))) {
+        try (SqliteDialect dialect = new SqliteDialect(directory.resolve("new.db"))) {
             dialect.prepare();
             try (Connection connection = dialect.connect()) {
                 assertThat(connection.isClosed()).isFalse();
                 // SQLite's own handle, and the one to sync by
                 assertThat(openFiles())
-                        .filteredOn(folder.resolve("new.db-wal").toString()::equals)
+                        .filteredOn(directory.resolve("new.db-wal").toString()::equals)
                         .hasSize(2);
             }
         }
@@ -155,7 +157,7 @@ class SqliteWalTest {
 
     @Test
     void logIsNextToTheTargetOfASymlink() throws Exception {
-        Path link = Files.createSymbolicLink(folder.resolve("link.db"), database);
+        Path link = Files.createSymbolicLink(directory.resolve("link.db"), database);
         try (SqliteDialect linked = new SqliteDialect(link);
                 Connection connection = linked.connect()) {
             assertThat(connection.isClosed()).isFalse();

@@ -57,10 +57,10 @@ class KeyNamesTest {
 
     @Test
     void binaryOrNumericKeyHasNoName() {
-        List<Bytes> refused = new ArrayList<>(List.of(Bytes.utf8("5"), Bytes.utf8("-1.5e3"), Bytes.utf8("a\0b")));
-        refused.add(Bytes.wrap(new byte[] {'/', (byte) 0xff}));
+        List<Bytes> rejected = new ArrayList<>(List.of(Bytes.utf8("5"), Bytes.utf8("-1.5e3"), Bytes.utf8("a\0b")));
+        rejected.add(Bytes.wrap(new byte[] {'/', (byte) 0xff}));
 
-        assertThat(refused)
+        assertThat(rejected)
                 .allSatisfy(bytes -> assertThat(names.find(new Key(bytes))).isNull());
         assertThat(names.find(Key.of("/registry/é"))).isEqualTo("/registry/é");
     }

@@ -73,7 +73,7 @@ public final class FaultyLog extends SingleMemberLog {
     @Override
     public void propose(Proposal proposal) {
         if (isDiskFull) {
-            proposal.refused(new Proposal.Refusal.DiskFull("no disk space for the log"));
+            proposal.rejected(new Proposal.Rejection.DiskFull("no disk space for the log"));
         } else {
             super.propose(proposal);
         }

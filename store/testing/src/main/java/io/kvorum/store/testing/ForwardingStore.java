@@ -49,8 +49,8 @@ public abstract class ForwardingStore implements Store {
     }
 
     @Override
-    public Revision readBarrier(Duration patience) {
-        return store.readBarrier(patience);
+    public Revision readBarrier(Duration timeout) {
+        return store.readBarrier(timeout);
     }
 
     @Override

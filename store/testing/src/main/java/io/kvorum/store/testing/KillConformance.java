@@ -19,15 +19,15 @@ public abstract class KillConformance {
     private static final int WRITERS = 8;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Prepares the directory for the child process. */
-    protected void prepare(Path itsFolder) throws IOException {
+    protected void prepare(Path itsDirectory) throws IOException {
         // A store that is entirely in its directory needs no preparation.
     }
 
     /** Opens the store in the directory, as the child process does. */
-    protected abstract Store open(Path folder);
+    protected abstract Store open(Path directory);
 
     /** The child's main class. It opens the store in the directory given as its argument, and passes it to {@link #write}. */
     protected abstract Class<?> program();
@@ -38,11 +38,11 @@ public abstract class KillConformance {
 
     @Test
     void everyAcknowledgedWriteIsThereAfterAKillAndHistoryGoesOn() throws Exception {
-        prepare(folder);
+        prepare(directory);
         Revision reached = new Revision(1);
         for (int round = 0; round < ROUNDS; round++) {
             writeAndKill(4000 + 3000 * round);
-            try (Store store = open(folder)) {
+            try (Store store = open(directory)) {
                 for (String line : acknowledged()) {
                     check(line, calls(store));
                 }
@@ -67,7 +67,7 @@ public abstract class KillConformance {
     }
 
     private void writeAndKill(int afterBytes) throws IOException, InterruptedException {
-        Path said = folder.resolve("said");
+        Path said = directory.resolve("said");
         Files.deleteIfExists(said);
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -78,7 +78,7 @@ public abstract class KillConformance {
                         "-cp",
                         System.getProperty("java.class.path"),
                         program().getName(),
-                        folder.toString())
+                        directory.toString())
                 .redirectOutput(said.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -97,7 +97,7 @@ public abstract class KillConformance {
 
     /** Ignores a last line that the kill truncated. */
     private List<String> acknowledged() throws IOException {
-        String text = Files.readString(folder.resolve("said"));
+        String text = Files.readString(directory.resolve("said"));
         return text.substring(0, text.lastIndexOf('\n')).lines().toList();
     }
 

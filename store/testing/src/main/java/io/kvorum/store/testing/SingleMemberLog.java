@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 public class SingleMemberLog implements ReplicatedLog {
     private static final MemberId SELF = new MemberId(1);
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final int MOST_WAITING = 4096;
-    private static final int MOST_IN_BATCH = 256;
+    private static final int MAX_WAITING = 4096;
+    private static final int MAX_IN_BATCH = 256;
 
     /** When the queue is full, proposals are rejected as busy. */
-    private final BlockingQueue<Proposal> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Proposal> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
 
     private @Nullable Thread worker;
     private volatile Leadership leadership = new Leadership(0, null, false);
@@ -60,13 +60,13 @@ public class SingleMemberLog implements ReplicatedLog {
             isClosed = true;
             machine.failed("failed to apply an entry", e);
         }
-        refuseWaiting();
+        rejectWaiting();
     }
 
     private void commit(Proposal first, StateMachine machine) {
         List<Proposal> proposals = new ArrayList<>();
         proposals.add(first);
-        waiting.drainTo(proposals, MOST_IN_BATCH - 1);
+        waiting.drainTo(proposals, MAX_IN_BATCH - 1);
         List<StateMachine.Committed> batch = new ArrayList<>(proposals.size());
         long index = committed;
         for (Proposal proposal : proposals) {
@@ -76,9 +76,9 @@ public class SingleMemberLog implements ReplicatedLog {
         machine.apply(batch);
     }
 
-    private void refuseWaiting() {
+    private void rejectWaiting() {
         for (Proposal left = waiting.poll(); left != null; left = waiting.poll()) {
-            left.refused(new Proposal.Refusal.Stopped("the log is closed"));
+            left.rejected(new Proposal.Rejection.Stopped("the log is closed"));
         }
     }
 
@@ -95,11 +95,11 @@ public class SingleMemberLog implements ReplicatedLog {
     @Override
     public void propose(Proposal proposal) {
         if (isClosed) {
-            proposal.refused(new Proposal.Refusal.Stopped("the log is closed"));
+            proposal.rejected(new Proposal.Rejection.Stopped("the log is closed"));
         } else if (!waiting.offer(proposal)) {
-            proposal.refused(new Proposal.Refusal.Busy());
+            proposal.rejected(new Proposal.Rejection.Busy());
         } else if (isClosed && waiting.remove(proposal)) {
-            proposal.refused(new Proposal.Refusal.Stopped("the log is closed"));
+            proposal.rejected(new Proposal.Rejection.Stopped("the log is closed"));
         }
     }
 

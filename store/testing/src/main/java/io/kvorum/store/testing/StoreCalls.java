@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Wraps a store with text keys, values and events, to keep tests short. */
 public interface StoreCalls {
     /** The timeout for expected events. */
-    Duration PATIENCE = Duration.ofSeconds(20);
+    Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** The store that is called. */
     Store store();
@@ -77,10 +77,10 @@ public interface StoreCalls {
     /** Waits for the given number of events and returns them as text. */
     static List<String> take(WatchStream watch, int count) throws InterruptedException {
         List<String> seen = new ArrayList<>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (seen.size() < count) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("only " + seen + " within " + PATIENCE);
+                throw new AssertionError("only " + seen + " within " + TIMEOUT);
             }
             watch.next(Duration.ofMillis(200))
                     .ifPresent(batch ->

@@ -176,7 +176,7 @@ public abstract class StoreConformance extends StoreFixture {
     }
 
     @Test
-    void compactedAndFutureRevisionsAreRefused() {
+    void compactedAndFutureRevisionsAreRejected() {
         put("a", "1");
         put("a", "2");
         put("a", "3");
@@ -195,7 +195,7 @@ public abstract class StoreConformance extends StoreFixture {
         Revision written = put("a", "1");
 
         assertThat(store().readBarrier()).isEqualTo(written);
-        assertThat(store().readBarrier(PATIENCE)).isEqualTo(written);
+        assertThat(store().readBarrier(TIMEOUT)).isEqualTo(written);
         assertThat(keys("a")).containsExactly("a");
     }
 

@@ -14,7 +14,7 @@ abstract class StoreFixture implements StoreCalls {
     protected abstract Store open();
 
     /** The maximum number of operations in a transaction. */
-    protected int mostOperations() {
+    protected int maxOperations() {
         return 3000;
     }
 

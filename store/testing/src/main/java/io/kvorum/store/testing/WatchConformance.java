@@ -60,7 +60,7 @@ public abstract class WatchConformance extends StoreFixture {
     void aRevisionIsNeverSplitBetweenBatches() throws Exception {
         try (WatchStream watch = watch("k", 0)) {
             List<Operation> puts = new ArrayList<>();
-            int count = mostOperations();
+            int count = maxOperations();
             for (int i = 0; i < count; i++) {
                 puts.add(new Operation.Put(Key.of("k" + i), Bytes.utf8("x".repeat(1_200_000 / count))));
             }
@@ -96,7 +96,7 @@ public abstract class WatchConformance extends StoreFixture {
             Revision written = put("b", "1");
             watch.requestProgress();
 
-            Optional<WatchBatch> progress = watch.next(PATIENCE);
+            Optional<WatchBatch> progress = watch.next(TIMEOUT);
             assertThat(progress).contains(new WatchBatch(written, List.of()));
         }
     }

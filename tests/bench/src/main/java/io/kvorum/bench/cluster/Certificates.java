@@ -16,14 +16,14 @@ import javax.net.ssl.SSLException;
 
 /** The CA of a run, one certificate per member for clients and peers, and one for the load generator. Not thread-safe. */
 public final class Certificates {
-    private static final long MOST_SECONDS = 60;
+    private static final long MAX_SECONDS = 60;
 
-    private final Path folder;
+    private final Path directory;
     private final Path maker;
 
     /** @param maker Kvorum's member program, which generates certificates that etcd also accepts */
-    public Certificates(Path folder, Path maker) {
-        this.folder = folder;
+    public Certificates(Path directory, Path maker) {
+        this.directory = directory;
         this.maker = maker;
     }
 
@@ -46,14 +46,14 @@ public final class Certificates {
                 maker.toString(),
                 "certs",
                 "--dir",
-                folder.toString(),
+                directory.toString(),
                 "--initial-cluster",
                 cluster,
                 "--initial-cluster-token",
                 SystemUnderTest.TOKEN);
         try {
             Process process = new ProcessBuilder(command).inheritIO().start();
-            if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 process.destroyForcibly();
                 throw new IllegalStateException(String.join(" ", command) + " created no certificates");
             }
@@ -68,10 +68,10 @@ public final class Certificates {
     public SslContext client() {
         try {
             return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
-                    .trustManager(Pem.certificates(folder.resolve("ca.crt")).getFirst())
+                    .trustManager(Pem.certificates(directory.resolve("ca.crt")).getFirst())
                     .keyManager(
-                            Pem.keyPair(folder.resolve("client.key")).getPrivate(),
-                            Pem.certificates(folder.resolve("client.crt")).toArray(X509Certificate[]::new))
+                            Pem.keyPair(directory.resolve("client.key")).getPrivate(),
+                            Pem.certificates(directory.resolve("client.crt")).toArray(X509Certificate[]::new))
                     .build();
         } catch (SSLException e) {
             throw new IllegalStateException("cannot create a TLS context from the load generator's certificate", e);

@@ -44,7 +44,7 @@ public final class Cluster implements AutoCloseable {
 
     public void start() {
         for (MemberLocation seat : seats) {
-            members.add(MemberProcess.start(quota.bind(rival.command(seat, seats)), seat.folder()));
+            members.add(MemberProcess.start(quota.bind(rival.command(seat, seats)), seat.directory()));
         }
         awaitLeader();
     }
@@ -198,7 +198,7 @@ public final class Cluster implements AutoCloseable {
                 member,
                 MemberProcess.start(
                         quota.bind(rival.command(seats.get(member), seats)),
-                        seats.get(member).folder()));
+                        seats.get(member).directory()));
         int leader = awaitLeader();
         long newest = status(leader).orElseThrow().getRaftIndex();
         var _ = Waits.until(
@@ -210,8 +210,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Stops a member gracefully and waits for it to exit. */
-    public void end(int member, Duration patience) {
-        members.get(member).end(patience);
+    public void end(int member, Duration timeout) {
+        members.get(member).end(timeout);
     }
 
     /** Stops all members. Idempotent, and may be called from a shutdown hook. */

@@ -31,15 +31,15 @@ public sealed interface CpuQuota extends AutoCloseable {
         public void close() {}
     }
 
-    /** @param folder the cgroup's directory; its processes must exit before it is closed */
-    record Group(Path folder) implements CpuQuota {
+    /** @param directory the cgroup's directory; its processes must exit before it is closed */
+    record Group(Path directory) implements CpuQuota {
         @Override
         public List<String> bind(List<String> command) {
             List<String> bound = new ArrayList<>(List.of(
                     "/bin/sh",
                     "-c",
                     "echo $$ >\"$0\" && exec \"$@\"",
-                    folder.resolve("cgroup.procs").toString()));
+                    directory.resolve("cgroup.procs").toString()));
             bound.addAll(command);
             return bound;
         }
@@ -47,9 +47,9 @@ public sealed interface CpuQuota extends AutoCloseable {
         @Override
         public void close() {
             try {
-                Files.deleteIfExists(folder);
+                Files.deleteIfExists(directory);
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot remove the control group " + folder, e);
+                throw new UncheckedIOException("cannot remove the control group " + directory, e);
             }
         }
     }
@@ -64,15 +64,15 @@ public sealed interface CpuQuota extends AutoCloseable {
         try {
             if (Files.exists(GROUPS.resolve("cgroup.controllers"))) {
                 Files.writeString(GROUPS.resolve("cgroup.subtree_control"), "+cpu");
-                Path folder = Files.createDirectory(GROUPS.resolve(group));
+                Path directory = Files.createDirectory(GROUPS.resolve(group));
                 Files.writeString(
-                        folder.resolve("cpu.max"), String.format(Locale.ROOT, "%d %d", micros, PERIOD_MICROS));
-                return new Group(folder);
+                        directory.resolve("cpu.max"), String.format(Locale.ROOT, "%d %d", micros, PERIOD_MICROS));
+                return new Group(directory);
             }
-            Path folder = Files.createDirectory(GROUPS.resolve("cpu").resolve(group));
-            Files.writeString(folder.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
-            Files.writeString(folder.resolve("cpu.cfs_quota_us"), Long.toString(micros));
-            return new Group(folder);
+            Path directory = Files.createDirectory(GROUPS.resolve("cpu").resolve(group));
+            Files.writeString(directory.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
+            Files.writeString(directory.resolve("cpu.cfs_quota_us"), Long.toString(micros));
+            return new Group(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot limit the CPU time of " + name + ": needs root and cgroups", e);
         }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Opens gRPC channels to members, on two network threads that also run the response callbacks. Thread-safe. */
 public final class MemberChannels implements AutoCloseable {
-    private static final int MOST_MESSAGE_BYTES = 64 << 20;
+    private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
     private final Optional<SslContext> tls;
     private final EventLoopGroup loops =
@@ -30,7 +30,7 @@ public final class MemberChannels implements AutoCloseable {
                 .eventLoopGroup(loops)
                 .channelType(NioSocketChannel.class)
                 .directExecutor()
-                .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(1 << 20);
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         return builder.build();

@@ -6,10 +6,10 @@ import java.nio.file.Path;
  * The address and directories of one member.
  *
  * @param host a separate loopback address, so that all members can use etcd's ports
- * @param folder the directory with its data and log
+ * @param directory the directory with its data and log
  * @param certificates the directory with the run's certificates
  */
-public record MemberLocation(String name, String host, Path folder, Path certificates, boolean isSecured) {
+public record MemberLocation(String name, String host, Path directory, Path certificates, boolean isSecured) {
     static final int CLIENT_PORT = 2379;
     private static final int PEER_PORT = 2380;
 
@@ -26,6 +26,6 @@ public record MemberLocation(String name, String host, Path folder, Path certifi
     }
 
     Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 }

@@ -21,14 +21,14 @@ final class MemberProcess implements AutoCloseable {
         this.figures = new ProcessStats(Path.of("/proc", Long.toString(process.pid())));
     }
 
-    static MemberProcess start(List<String> command, Path folder) {
+    static MemberProcess start(List<String> command, Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Process process = new ProcessBuilder(command)
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                            folder.resolve("log").toFile()))
+                            directory.resolve("log").toFile()))
                     .start();
             return new MemberProcess(process);
         } catch (IOException e) {
@@ -76,10 +76,10 @@ final class MemberProcess implements AutoCloseable {
         awaitEnd();
     }
 
-    void end(Duration patience) {
+    void end(Duration timeout) {
         process.destroy();
-        if (!awaitEnd(patience)) {
-            throw new IllegalStateException("a member does not exit within " + patience);
+        if (!awaitEnd(timeout)) {
+            throw new IllegalStateException("a member does not exit within " + timeout);
         }
     }
 
@@ -87,9 +87,9 @@ final class MemberProcess implements AutoCloseable {
         return awaitEnd(STOP);
     }
 
-    private boolean awaitEnd(Duration patience) {
+    private boolean awaitEnd(Duration timeout) {
         try {
-            return process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

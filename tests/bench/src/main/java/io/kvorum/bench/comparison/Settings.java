@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param turn the warm-up time with each member as the leader
  * @param stretch the time of each load in a warm-up pass
- * @param mostPasses the maximum number of warm-up passes
+ * @param maxPasses the maximum number of warm-up passes
  * @param cold the time measured before the warm-up
  * @param lead the unmeasured time before each scenario
  */
@@ -15,7 +15,7 @@ public record Settings(
         int rounds,
         Duration turn,
         Duration stretch,
-        int mostPasses,
+        int maxPasses,
         Duration cold,
         Duration lead,
         Duration length,

@@ -51,7 +51,7 @@ final class WarmUp {
         turns();
         List<List<Double>> passes = new ArrayList<>();
         boolean isCompiled = false;
-        while (passes.size() < settings.mostPasses() && !(isCompiled && isSteady(passes))) {
+        while (passes.size() < settings.maxPasses() && !(isCompiled && isSteady(passes))) {
             double compilers = cluster.compilerSeconds();
             double all = cluster.cpuSeconds();
             passes.add(pass(passes.size() + 1));

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 
 /** Many watchers of one prefix, several per stream. Puts the next key when all have received the previous one. Single-use. */
 final class FanOut {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final ByteString PREFIX = ByteString.copyFromUtf8("/bench/fan/");
     private static final ByteString PREFIX_END = ByteString.copyFromUtf8("/bench/fan0");
 
@@ -96,7 +96,7 @@ final class FanOut {
 
     private static boolean awaited(CountDownLatch latch) {
         try {
-            return latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -107,7 +107,7 @@ final class FanOut {
         Round next = new Round(watchers);
         round = next;
         try {
-            var _ = keys.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+            var _ = keys.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .put(PutRequest.newBuilder()
                             .setKey(PREFIX.concat(ByteString.copyFromUtf8("key")))
                             .setValue(value)

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * @param member the member that the clients connect to; the first is the leader
  */
 public record Scenario(String kind, int clients, int member, Load load) {
-    private static final int MOST_CONNECTIONS = 8;
+    private static final int MAX_CONNECTIONS = 8;
 
     /** The load generator of a row. */
     public sealed interface Load {
@@ -38,7 +38,7 @@ public record Scenario(String kind, int clients, int member, Load load) {
     }
 
     public int connections() {
-        return Math.min(clients, MOST_CONNECTIONS);
+        return Math.min(clients, MAX_CONNECTIONS);
     }
 
     public static final String PUTS = "put";

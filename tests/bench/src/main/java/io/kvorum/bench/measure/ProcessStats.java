@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Reads the statistics of one process from {@code /proc}. Thread-safe. */
-public record ProcessStats(Path folder) {
+public record ProcessStats(Path directory) {
     /** The kernel always reports times to user space in hundredths of a second. */
     private static final double TICKS_A_SECOND = 100;
 
@@ -22,13 +22,13 @@ public record ProcessStats(Path folder) {
 
     /** User and system time of a JVM's JIT compiler threads. */
     public double compilerSeconds() {
-        try (Stream<Path> threads = Files.list(folder.resolve("task"))) {
+        try (Stream<Path> threads = Files.list(directory.resolve("task"))) {
             return threads.map(thread -> readIfThere(thread.resolve("stat")))
                     .filter(stat -> stat.contains("(C1 Compiler") || stat.contains("(C2 Compiler"))
                     .mapToDouble(ProcessStats::cpuSeconds)
                     .sum();
         } catch (IOException e) {
-            throw new UncheckedIOException("a measured process is gone: " + folder, e);
+            throw new UncheckedIOException("a measured process is gone: " + directory, e);
         }
     }
 
@@ -66,9 +66,9 @@ public record ProcessStats(Path folder) {
 
     private String read(String name) {
         try {
-            return Files.readString(folder.resolve(name));
+            return Files.readString(directory.resolve(name));
         } catch (IOException e) {
-            throw new UncheckedIOException("a measured process is gone: " + folder, e);
+            throw new UncheckedIOException("a measured process is gone: " + directory, e);
         }
     }
 }

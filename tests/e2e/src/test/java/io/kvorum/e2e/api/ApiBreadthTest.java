@@ -136,8 +136,8 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aPodIsFilledVisitedAndDrainedAway(@TempDir Path folder) throws IOException {
-        Path page = Files.writeString(folder.resolve("page"), "fresh bread");
+    void aPodIsFilledVisitedAndDrainedAway(@TempDir Path directory) throws IOException {
+        Path page = Files.writeString(directory.resolve("page"), "fresh bread");
         server.kubectl("run", "shelf", "--image=busybox:1", "--port=80", "--expose", "--", "httpd", "-f", "-h", "/tmp");
         server.kubectl("wait", "--for=condition=Ready", "pod/shelf", "--timeout=60s");
         server.kubectl("cp", page.toString(), "shelf:/tmp/page");

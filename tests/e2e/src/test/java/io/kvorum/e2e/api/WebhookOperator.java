@@ -71,10 +71,11 @@ final class WebhookOperator implements AutoCloseable {
     private volatile Mood mood = Mood.WELL;
 
     /** @param address that the cluster's servers can reach */
-    WebhookOperator(KubernetesClient client, Path folder, String address) throws IOException, GeneralSecurityException {
+    WebhookOperator(KubernetesClient client, Path directory, String address)
+            throws IOException, GeneralSecurityException {
         this.client = client;
         this.json = client.getKubernetesSerialization();
-        this.authority = CertificateAuthority.openOrCreate(folder, "ca", "door-ca", InstantSource.system());
+        this.authority = CertificateAuthority.openOrCreate(directory, "ca", "door-ca", InstantSource.system());
         this.server = HttpsServer.create(new InetSocketAddress(address, 0), 16);
         String name = NAME + "." + NAMESPACE + ".svc";
         SSLContext tls = SSLContext.getInstance("TLS");

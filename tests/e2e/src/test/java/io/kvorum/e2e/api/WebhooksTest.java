@@ -57,14 +57,14 @@ class WebhooksTest {
     private static WebhookOperator operator;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         server = OneServer.start(lab);
         client = new KubernetesClientBuilder()
                 .withConfig(Config.fromKubeconfig(Files.readString(server.kubeconfig())))
                 .withHttpClientFactory(new JdkHttpClientFactory())
                 .build();
         // The test process's address in the lab network.
-        operator = new WebhookOperator(client, folder, lab.address("h1").replaceFirst("\\d+$", "253"));
+        operator = new WebhookOperator(client, directory, lab.address("h1").replaceFirst("\\d+$", "253"));
     }
 
     @AfterAll

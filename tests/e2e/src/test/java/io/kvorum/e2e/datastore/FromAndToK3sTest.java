@@ -36,7 +36,7 @@ class FromAndToK3sTest {
     private static final String SERVER = "/var/lib/rancher/k3s/server/";
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static final Shell SHELL = new Shell().with("ETCDCTL_API", "3");
 
@@ -51,8 +51,8 @@ class FromAndToK3sTest {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/etcd")) && Files.isExecutable(Path.of("/usr/bin/etcdctl")),
                 "etcd and etcdctl of Debian are not installed (apt-get install etcd-server etcd-client)");
-        k3s = new K3sCluster(Files.createDirectory(folder.resolve("k3s")));
-        try (Etcd etcd = Etcd.start(folder.resolve("etcd"), folder.resolve("etcd.log"))) {
+        k3s = new K3sCluster(Files.createDirectory(directory.resolve("k3s")));
+        try (Etcd etcd = Etcd.start(directory.resolve("etcd"), directory.resolve("etcd.log"))) {
             etcd.put(
                     K3sCluster.bootstrapKey(K3sCluster.PASSWORD),
                     k3s.bootstrapData().getBytes(StandardCharsets.UTF_8));
@@ -60,12 +60,12 @@ class FromAndToK3sTest {
                 etcd.put(each.getKey(), each.getValue());
             }
             etcd.putUnderLease("/registry/masterleases/192.0.2.7", K3sObjects.apiServerLease("192.0.2.7"));
-            etcd.run("snapshot", "save", folder.resolve("snapshot").toString());
+            etcd.run("snapshot", "save", directory.resolve("snapshot").toString());
         }
-        Path data = Files.createDirectories(lab.path("h1", K3sObjects.VOLUME_FOLDER));
+        Path data = Files.createDirectories(lab.path("h1", K3sObjects.VOLUME_DIRECTORY));
         Files.writeString(data.resolve("ledger"), "kept");
         Files.copy(
-                folder.resolve("snapshot"),
+                directory.resolve("snapshot"),
                 lab.path("h1", "/var/lib/rancher").resolve("etcd-snapshot-old-server-1770000000"),
                 StandardCopyOption.REPLACE_EXISTING);
     }
@@ -134,7 +134,7 @@ class FromAndToK3sTest {
                         .err()
                         .contains("not found"),
                 () -> cluster.kubectl("h1", "describe", "pv"));
-        assertThat(lab.path("h1", K3sObjects.VOLUME_FOLDER)).doesNotExist();
+        assertThat(lab.path("h1", K3sObjects.VOLUME_DIRECTORY)).doesNotExist();
     }
 
     @Test
@@ -164,9 +164,9 @@ class FromAndToK3sTest {
                 "restore",
                 saved.toString(),
                 "--data-dir",
-                folder.resolve("back").toString());
+                directory.resolve("back").toString());
 
-        try (Etcd etcd = Etcd.start(folder.resolve("back"), folder.resolve("back.log"))) {
+        try (Etcd etcd = Etcd.start(directory.resolve("back"), directory.resolve("back.log"))) {
             String document = K3sCluster.opened(value(etcd, K3sCluster.bootstrapKey(NEW_PASSWORD)), NEW_PASSWORD);
             assertThat(etcd.run("get", "/bootstrap/", "--prefix", "--keys-only")
                             .lines()
@@ -222,7 +222,7 @@ class FromAndToK3sTest {
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
-            var etcd = new Etcd(process, client, Files.createTempFile(folder, "value", ""));
+            var etcd = new Etcd(process, client, Files.createTempFile(directory, "value", ""));
             Await.until(
                     "a real etcd",
                     SOON,

@@ -38,18 +38,18 @@ final class K3sCluster {
     private static final int KEY_BYTES = 32;
 
     private final Shell shell = new Shell();
-    private final Path folder;
+    private final Path directory;
     /** Keyed by K3s's names. */
     private final Map<String, Path> files = new TreeMap<>();
 
-    K3sCluster(Path folder) {
-        this.folder = folder;
+    K3sCluster(Path directory) {
+        this.directory = directory;
         authority("Server");
         authority("Client");
         authority("RequestHeader");
         authority("ETCDServer");
         authority("ETCDPeer");
-        files.put("ServiceKey", folder.resolve("service.key"));
+        files.put("ServiceKey", directory.resolve("service.key"));
         openssl("genrsa", "-traditional", "-out", file("ServiceKey"), "2048");
         files.put("IPSECKey", write("ipsec.psk", "0123456789abcdef"));
         files.put(
@@ -58,8 +58,8 @@ final class K3sCluster {
     }
 
     private void authority(String name) {
-        files.put(name + "CA", folder.resolve(name + ".crt"));
-        files.put(name + "CAKey", folder.resolve(name + ".key"));
+        files.put(name + "CA", directory.resolve(name + ".crt"));
+        files.put(name + "CAKey", directory.resolve(name + ".key"));
         openssl("ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", file(name + "CAKey"));
         openssl(
                 "req",
@@ -85,7 +85,7 @@ final class K3sCluster {
 
     private Path write(String name, String text) {
         try {
-            return Files.writeString(folder.resolve(name), text);
+            return Files.writeString(directory.resolve(name), text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

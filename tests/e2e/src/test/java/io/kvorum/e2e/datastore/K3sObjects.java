@@ -11,7 +11,7 @@ final class K3sObjects {
     /** The volume of the shop's claim, and its data directory. */
     static final String VOLUME = "pvc-" + uid("shop", "data");
 
-    static final String VOLUME_FOLDER = "/var/lib/rancher/k3s/storage/" + VOLUME + "_shop_data";
+    static final String VOLUME_DIRECTORY = "/var/lib/rancher/k3s/storage/" + VOLUME + "_shop_data";
 
     private K3sObjects() {}
 
@@ -114,7 +114,7 @@ final class K3sObjects {
                         2,
                         new Wire()
                                 .message(1, size)
-                                .message(2, new Wire().message(20, new Wire().text(1, VOLUME_FOLDER)))
+                                .message(2, new Wire().message(20, new Wire().text(1, VOLUME_DIRECTORY)))
                                 .text(3, "ReadWriteOnce")
                                 .message(4, holder)
                                 .text(5, "Delete")

@@ -22,7 +22,7 @@ class ApplicationFailoverBenchmark {
     private static final Duration STRETCH = Duration.ofSeconds(5);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final String SITE = "shop.example";
     private static final int SERVICE_PORT = 8088;
 
@@ -88,8 +88,8 @@ class ApplicationFailoverBenchmark {
             Await.until(
                     "the shop at " + host,
                     SOON,
-                    () -> new FreshPage(lab.address(host), SERVICE_PORT, SITE).isRead(PATIENCE)
-                            && new FreshPage(lab.address(host), 80, SITE).isRead(PATIENCE),
+                    () -> new FreshPage(lab.address(host), SERVICE_PORT, SITE).isRead(TIMEOUT)
+                            && new FreshPage(lab.address(host), 80, SITE).isRead(TIMEOUT),
                     () -> cluster.log(host));
         }
         Await.until(
@@ -102,7 +102,7 @@ class ApplicationFailoverBenchmark {
 
     private static FreshReads pages(int port) {
         return new FreshReads(
-                VIRTUAL_ADDRESS + ":" + port, new FreshPage(VIRTUAL_ADDRESS, port, SITE)::isRead, PAUSE, PATIENCE);
+                VIRTUAL_ADDRESS + ":" + port, new FreshPage(VIRTUAL_ADDRESS, port, SITE)::isRead, PAUSE, TIMEOUT);
     }
 
     private static void measure(String who, String host) throws IOException {

@@ -13,13 +13,13 @@ import javax.net.ssl.SSLContext;
 
 /** Opens new connections to a server continuously and checks that every accepted connection can read. Runs on its own thread. */
 final class ConnectionProber implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final FreshRead read;
     private final Thread thread;
     private final AtomicInteger served = new AtomicInteger();
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger rejected = new AtomicInteger();
     private final List<String> letDown = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean isOver;
 
@@ -43,9 +43,9 @@ final class ConnectionProber implements AutoCloseable {
      * @return true if this attempt failed
      */
     private boolean knock(boolean wasLetDown) {
-        return switch (read.get("/api/v1/namespaces/default", PATIENCE)) {
-            case FreshRead.Outcome.Refused refusal -> {
-                refused.incrementAndGet();
+        return switch (read.get("/api/v1/namespaces/default", TIMEOUT)) {
+            case FreshRead.Outcome.Rejected rejection -> {
+                rejected.incrementAndGet();
                 yield false;
             }
             case FreshRead.Outcome.Answered answered -> {
@@ -63,8 +63,8 @@ final class ConnectionProber implements AutoCloseable {
         return served.get();
     }
 
-    int refused() {
-        return refused.get();
+    int rejected() {
+        return rejected.get();
     }
 
     /** The accepted connections that could not read, directly after another such failure. */

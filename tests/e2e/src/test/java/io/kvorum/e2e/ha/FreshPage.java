@@ -8,11 +8,11 @@ import java.time.Duration;
 
 /** Fetches a web site's home page over a new connection. Thread-safe. */
 record FreshPage(String address, int port, String site) {
-    /** @param patience the timeout of connecting and of the response */
-    boolean isRead(Duration patience) {
+    /** @param timeout the timeout of connecting and of the response */
+    boolean isRead(Duration timeout) {
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), (int) patience.toMillis());
-            socket.setSoTimeout((int) patience.toMillis());
+            socket.connect(new InetSocketAddress(address, port), (int) timeout.toMillis());
+            socket.setSoTimeout((int) timeout.toMillis());
             socket.getOutputStream()
                     .write("GET / HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                             .formatted(site)

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 final class FreshReads implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(250);
     /** A typical {@code --request-timeout} of kubectl. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int ENOUGH = 12;
     private static final Duration USUAL = Duration.ofSeconds(1);
@@ -24,7 +24,7 @@ final class FreshReads implements AutoCloseable {
     private final String target;
     private final Predicate<Duration> read;
     private final Duration pause;
-    private final Duration patience;
+    private final Duration timeout;
     private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread thread;
     /** Start times of the reads in flight. */
@@ -37,25 +37,25 @@ final class FreshReads implements AutoCloseable {
     private volatile boolean isOver;
 
     FreshReads(FreshRead read) {
-        this(read, PAUSE, PATIENCE);
+        this(read, PAUSE, TIMEOUT);
     }
 
-    /** @param patience the timeout of connecting and of the response */
-    FreshReads(FreshRead read, Duration pause, Duration patience) {
+    /** @param timeout the timeout of connecting and of the response */
+    FreshReads(FreshRead read, Duration pause, Duration timeout) {
         this(
                 read.address() + ":" + read.port(),
                 each -> read.get("/api/v1/nodes", each) instanceof FreshRead.Outcome.Answered answered
                         && answered.isSuccess(),
                 pause,
-                patience);
+                timeout);
     }
 
     /** @param read returns true if a read succeeds within the given timeout */
-    FreshReads(String target, Predicate<Duration> read, Duration pause, Duration patience) {
+    FreshReads(String target, Predicate<Duration> read, Duration pause, Duration timeout) {
         this.target = target;
         this.read = read;
         this.pause = pause;
-        this.patience = patience;
+        this.timeout = timeout;
         this.thread = Thread.ofPlatform().name("fresh-reads").start(this::run);
     }
 
@@ -69,7 +69,7 @@ final class FreshReads implements AutoCloseable {
     private void readOnce() {
         long at = System.nanoTime();
         under.add(at);
-        boolean isSuccess = read.test(patience);
+        boolean isSuccess = read.test(timeout);
         under.remove(at);
         if (isSuccess) {
             successesInARow.incrementAndGet();

@@ -30,7 +30,7 @@ class HighAvailabilityBenchmark {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration STRETCH = Duration.ofSeconds(3);
     private static final Duration LONE = Duration.ofSeconds(6);
-    private static final Duration READ_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final String STEADY = "/api/v1/namespaces/default/configmaps/before";
 
     private static final Duration JOIN_BAR = Duration.ofSeconds(10);
@@ -79,7 +79,7 @@ class HighAvailabilityBenchmark {
     }
 
     private static FreshRead.Outcome ask(String host, String path) {
-        return new FreshRead(tls, lab.address(host), 6443).get(path, READ_PATIENCE);
+        return new FreshRead(tls, lab.address(host), 6443).get(path, READ_TIMEOUT);
     }
 
     private static boolean isReady(String host) {

@@ -65,8 +65,8 @@ class LoadBalancerTest {
             Await.until("answers", SOON, () -> door.served() > 3);
 
             cluster.stop("h2");
-            int before = door.refused();
-            Await.until("refusals", SOON, () -> door.refused() > before + 3);
+            int before = door.rejected();
+            Await.until("refusals", SOON, () -> door.rejected() > before + 3);
             Await.until("a red back end", SOON, () -> balancer.standings().contains("k3s_servers/server2=DOWN"));
             int served = door.served();
             cluster.startAgain("h2");
@@ -131,8 +131,8 @@ class LoadBalancerTest {
 
             cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s", "--request-timeout=60s");
             Await.until("the end of the removed server", SOON, () -> !cluster.isRunning("h3"), () -> cluster.log("h3"));
-            int before = door.refused();
-            Await.until("refusals", SOON, () -> door.refused() > before + 3);
+            int before = door.rejected();
+            Await.until("refusals", SOON, () -> door.rejected() > before + 3);
 
             assertThat(door.letDown()).isEmpty();
         }

@@ -107,10 +107,10 @@ final class ResultTable {
     }
 
     /** Writes {@code NAME.md} and {@code NAME.json}. */
-    void write(Path folder, String name) throws IOException {
-        Files.createDirectories(folder);
-        Files.writeString(folder.resolve(name + ".md"), markdown());
-        Files.writeString(folder.resolve(name + ".json"), json());
+    void write(Path directory, String name) throws IOException {
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve(name + ".md"), markdown());
+        Files.writeString(directory.resolve(name + ".json"), json());
     }
 
     private String markdown() {

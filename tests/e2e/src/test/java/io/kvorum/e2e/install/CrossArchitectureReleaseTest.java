@@ -28,7 +28,7 @@ final class CrossArchitectureReleaseTest {
     private static final String JAVA = System.getProperty("java.home");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Shell.Outcome release(String... more) {
         List<String> command =
@@ -40,14 +40,14 @@ final class CrossArchitectureReleaseTest {
     private String run(String... command) {
         return new Shell()
                 .with("JAVA_HOME", JAVA)
-                .with("K3S_DATA_DIR", folder.resolve("data").toString())
+                .with("K3S_DATA_DIR", directory.resolve("data").toString())
                 .run(LIMIT, List.of(command))
                 .expectSuccess();
     }
 
     /** ./dev arm64 builds the images too, which takes a cross compiler and minutes. */
     private Path withoutImages() throws IOException {
-        return Files.createDirectories(folder.resolve("more/images")).getParent();
+        return Files.createDirectories(directory.resolve("more/images")).getParent();
     }
 
     @Test
@@ -55,12 +55,12 @@ final class CrossArchitectureReleaseTest {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/qemu-aarch64")),
                 "QEMU is not installed (apt-get install qemu-user)");
-        Path out = folder.resolve("release");
+        Path out = directory.resolve("release");
         release("--out", out.toString(), "--add", withoutImages().toString()).expectSuccess();
 
         Path stable = out.resolve("download/stable");
         run("sh", "-c", "cd %s; sha256sum -c sha256sum-arm64.txt".formatted(stable));
-        String packed = run("sh", "-c", "tar -xvzf %s/kvorum-*-linux-arm64.tar.gz -C %s".formatted(stable, folder));
+        String packed = run("sh", "-c", "tar -xvzf %s/kvorum-*-linux-arm64.tar.gz -C %s".formatted(stable, directory));
         assertThat(packed)
                 .contains(
                         "./programs/bin/containerd", "./programs/licenses/runc", "libnetty_tcnative_linux_aarch_64.so")
@@ -69,11 +69,16 @@ final class CrossArchitectureReleaseTest {
         assertThat(run(
                         "sh",
                         "-c",
-                        "unzip -l %s/org.lmdbjava.native-*.jar".formatted(Distribution.FOLDER.resolve("lib"))))
+                        "unzip -l %s/org.lmdbjava.native-*.jar".formatted(Distribution.DIRECTORY.resolve("lib"))))
                 .contains("aarch64-linux-gnu");
-        run("sed", "-i", "s/^exec /exec qemu-aarch64 /", folder + "/runtime/bin/java", folder + "/programs/start");
-        assertThat(run(folder + "/bin/k3s", "--version")).startsWith("k3s version v1.36");
-        assertThat(run(folder + "/bin/kubectl", "version", "--client", "-o", "yaml"))
+        run(
+                "sed",
+                "-i",
+                "s/^exec /exec qemu-aarch64 /",
+                directory + "/runtime/bin/java",
+                directory + "/programs/start");
+        assertThat(run(directory + "/bin/k3s", "--version")).startsWith("k3s version v1.36");
+        assertThat(run(directory + "/bin/kubectl", "version", "--client", "-o", "yaml"))
                 .contains("linux/arm64");
     }
 
@@ -84,23 +89,23 @@ final class CrossArchitectureReleaseTest {
                 Path.of(JAVA, "bin/java"),
                 Files.createDirectories(more.resolve("tools")).resolve("kubectl"));
 
-        assertThat(release("--out", folder.resolve("release").toString(), "--add", more.toString())
+        assertThat(release("--out", directory.resolve("release").toString(), "--add", more.toString())
                         .expectFailure())
                 .contains("tools/kubectl is not a binary for arm64");
     }
 
     @Test
     void theInstallScriptDownloadsTheBinaryOfItsArchitecture() throws IOException {
-        Path programs = Files.createDirectories(folder.resolve("programs"));
+        Path programs = Files.createDirectories(directory.resolve("programs"));
         for (String program : List.of("uname", "systemctl")) {
             Path file = Files.writeString(programs.resolve(program), "#!/bin/sh\necho aarch64\n");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
         String said = new Shell()
                 .with("PATH", programs + ":" + System.getenv("PATH"))
-                .with("GITHUB_URL", folder.resolve("nothing").toString())
-                .with("INSTALL_K3S_BIN_DIR", folder.resolve("bin").toString())
-                .with("INSTALL_K3S_SYSTEMD_DIR", folder.resolve("units").toString())
+                .with("GITHUB_URL", directory.resolve("nothing").toString())
+                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
+                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
                 .with("INSTALL_K3S_SKIP_START", "true")
                 .with("INSTALL_K3S_VERSION", "v1.36.0+kvorum1")
                 .run(

@@ -150,6 +150,6 @@ final class HostLifecycleTest {
                         find /var/log /run -maxdepth 1 -name pods -o -name 'container*' -o -name nri -o -name 'k3s*'
                         find /sys/fs/cgroup -name '*kubepods*'
                         %s/programs/bin/nft list ruleset
-                        """.formatted(Distribution.FOLDER))).isEmpty();
+                        """.formatted(Distribution.DIRECTORY))).isEmpty();
     }
 }

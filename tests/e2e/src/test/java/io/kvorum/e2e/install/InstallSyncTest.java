@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests that the install script syncs what it installs to disk, with fake programs. */
 final class InstallSyncTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private void provide(String program, String does) throws IOException {
-        Path file = folder.resolve(program);
+        Path file = directory.resolve(program);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + does + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -30,14 +30,14 @@ final class InstallSyncTest {
 
     /** @return the installed files at each sync, and the systemctl commands */
     private String install(Shell variables) throws IOException {
-        Path order = folder.resolve("order");
-        Files.createDirectories(folder.resolve("units"));
-        provide("path/sync", "ls -A " + folder.resolve("units") + " " + folder.resolve("bin") + " >>" + order);
+        Path order = directory.resolve("order");
+        Files.createDirectories(directory.resolve("units"));
+        provide("path/sync", "ls -A " + directory.resolve("units") + " " + directory.resolve("bin") + " >>" + order);
         provide("path/systemctl", "echo \"systemctl $1\" >>" + order);
         variables
-                .with("PATH", folder.resolve("path") + ":" + System.getenv("PATH"))
-                .with("INSTALL_K3S_BIN_DIR", folder.resolve("bin").toString())
-                .with("INSTALL_K3S_SYSTEMD_DIR", folder.resolve("units").toString())
+                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
+                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
+                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
                 .with("INSTALL_K3S_SYMLINK", "skip")
                 .with("INSTALL_K3S_SKIP_START", "true")
                 .run(
@@ -67,7 +67,7 @@ final class InstallSyncTest {
 
         assertThatThrownBy(() -> install(new Shell())).hasMessageContaining(message);
 
-        assertThat(folder.resolve("bin")).doesNotExist();
+        assertThat(directory.resolve("bin")).doesNotExist();
     }
 
     @Test
@@ -82,11 +82,11 @@ final class InstallSyncTest {
                                 "sh",
                                 "-c",
                                 "cd \"$0\" && sha256sum k3s >sha256sum-amd64.txt",
-                                folder.resolve("releases/download/next").toString()))
+                                directory.resolve("releases/download/next").toString()))
                 .expectSuccess();
 
         assertThat(install(new Shell()
-                        .with("GITHUB_URL", folder.resolve("releases").toString())
+                        .with("GITHUB_URL", directory.resolve("releases").toString())
                         .with("INSTALL_K3S_VERSION", "next")))
                 .containsSubsequence(".k3s.new", "k3s.service", "systemctl enable");
     }

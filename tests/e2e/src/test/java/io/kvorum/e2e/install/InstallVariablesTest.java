@@ -25,12 +25,12 @@ final class InstallVariablesTest {
     private static final String BUSYBOX = "busybox sh";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void provideProgram() throws IOException {
         for (String program : List.of("bin/k3s", "path/systemctl")) {
-            Path file = folder.resolve(program);
+            Path file = directory.resolve(program);
             Files.createDirectories(file.getParent());
             Files.writeString(file, "#!/bin/sh\n");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -39,9 +39,9 @@ final class InstallVariablesTest {
 
     private Shell script(String words) {
         return new Shell()
-                .with("PATH", folder.resolve("path") + ":" + System.getenv("PATH"))
-                .with("INSTALL_K3S_BIN_DIR", folder.resolve("bin").toString())
-                .with("INSTALL_K3S_SYSTEMD_DIR", folder.resolve("units").toString())
+                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
+                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
+                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
                 .with("INSTALL_K3S_SKIP_DOWNLOAD", "true")
                 .with("INSTALL_K3S_SKIP_ENABLE", "true")
                 .with("INSTALL_K3S_SKIP_START", "true")
@@ -58,7 +58,7 @@ final class InstallVariablesTest {
 
     private String execStart(String shell, String words, String... arguments) throws IOException {
         run(script(words), shell, arguments).expectSuccess();
-        try (Stream<String> lines = Files.lines(folder.resolve("units/k3s.service"))) {
+        try (Stream<String> lines = Files.lines(directory.resolve("units/k3s.service"))) {
             return lines.filter(line -> line.startsWith("ExecStart="))
                     .findFirst()
                     .orElseThrow()
@@ -72,9 +72,9 @@ final class InstallVariablesTest {
     void whatAShellWouldActOnIsText(String shell) throws IOException {
         assertThat(execStart(shell, "--kubelet-arg=eviction-hard=memory.available<100Mi"))
                 .isEqualTo("\"server\" \"--kubelet-arg=eviction-hard=memory.available<100Mi\"");
-        assertThat(execStart(shell, "--node-label a=b;touch " + folder + "/made"))
-                .isEqualTo("\"server\" \"--node-label\" \"a=b;touch\" \"" + folder + "/made\"");
-        assertThat(folder.resolve("made")).doesNotExist();
+        assertThat(execStart(shell, "--node-label a=b;touch " + directory + "/made"))
+                .isEqualTo("\"server\" \"--node-label\" \"a=b;touch\" \"" + directory + "/made\"");
+        assertThat(directory.resolve("made")).doesNotExist();
         assertThat(execStart(shell, "--node-label a=(x) `id` * # & | ~ {a,b}"))
                 .isEqualTo("\"server\" \"--node-label\" \"a=(x)\" \"`id`\" \"*\" \"#\" \"&\" \"|\" \"~\" \"{a,b}\"");
     }
@@ -106,7 +106,7 @@ final class InstallVariablesTest {
     void tokensAndOtherVariablesAreKeptAsTyped(String shell) throws IOException {
         run(script("--token pa$$word").with("K3S_NOTE", "a\nK3S_B=\"\\"), shell).expectSuccess();
 
-        assertThat(folder.resolve("units/k3s.service.env"))
+        assertThat(directory.resolve("units/k3s.service.env"))
                 .content()
                 .contains("K3S_TOKEN=\"pa$$word\"\n", "K3S_NOTE=\"a\nK3S_B=\\\"\\\\\"\n");
     }
@@ -117,7 +117,7 @@ final class InstallVariablesTest {
         String endpoint = "mysql://u:pa$$word@tcp(db:3306)/k3s";
         for (String flag : List.of("--datastore-endpoint ", "--datastore-endpoint=")) {
             assertThat(execStart(shell, flag + endpoint + " --debug")).isEqualTo("\"server\" \"--debug\"");
-            assertThat(folder.resolve("units/k3s.service.env"))
+            assertThat(directory.resolve("units/k3s.service.env"))
                     .content()
                     .contains("K3S_DATASTORE_ENDPOINT=\"" + endpoint + "\"\n")
                     .contains("KVORUM_HIDDEN_FLAGS=\"datastore-endpoint\"\n");
@@ -127,26 +127,26 @@ final class InstallVariablesTest {
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
     void anotherAddressOfReleasesChangesNothingThatRestartsTheService(String shell) throws IOException {
-        Path environment = folder.resolve("units/k3s.service.env");
+        Path environment = directory.resolve("units/k3s.service.env");
         run(script("").with("GITHUB_URL", "/media/stick/release"), shell).expectSuccess();
         String before = Files.readString(environment);
 
         run(script("").with("GITHUB_URL", "http://mirror:8000"), shell).expectSuccess();
 
-        Path releases = folder.resolve("units/k3s.service.releases");
+        Path releases = directory.resolve("units/k3s.service.releases");
         assertThat(environment).content().isEqualTo(before).contains("KVORUM_RELEASES_FILE=\"" + releases + "\"\n");
         assertThat(releases).content().isEqualTo("http://mirror:8000\n");
     }
 
     @Test
     void aUserWhoInstalledWithSudoIsAdvisedToUseSudo() throws IOException {
-        Path kubeconfig = Files.createFile(folder.resolve("k3s.yaml"));
-        Path copy = folder.resolve("install.sh");
+        Path kubeconfig = Files.createFile(directory.resolve("k3s.yaml"));
+        Path copy = directory.resolve("install.sh");
         Files.writeString(
                 copy,
                 Files.readString(Lab.repository().resolve("dist/install/install.sh"))
                         .replace("/etc/rancher/k3s/k3s.yaml", kubeconfig.toString())
-                        .replace("/run/systemd/system", folder.toString()));
+                        .replace("/run/systemd/system", directory.toString()));
         Shell starting = script("")
                 .with("INSTALL_K3S_SKIP_ENABLE", "")
                 .with("INSTALL_K3S_SKIP_START", "")

@@ -19,17 +19,17 @@ final class SelfExtractingTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path unpacked(String name) {
-        return folder.resolve("k3s/data").resolve(name);
+        return directory.resolve("k3s/data").resolve(name);
     }
 
     @BeforeEach
     void pack() throws IOException {
-        ImageScript.write(folder.resolve("packed/bin/k3s"), "#!/bin/sh\necho works\n");
+        ImageScript.write(directory.resolve("packed/bin/k3s"), "#!/bin/sh\necho works\n");
         // Fake root, so that any user who runs this test unpacks to root's location.
-        ImageScript.write(folder.resolve("path/id"), "#!/bin/sh\necho 0\n");
+        ImageScript.write(directory.resolve("path/id"), "#!/bin/sh\necho 0\n");
         String script = """
                 lines=$(wc -l <"$1")
                 sed -e "s/@HASH@/newest/" -e "s/@FIRST_LINE@/$((lines + 1))/" "$1" >"$2/program"
@@ -47,25 +47,25 @@ final class SelfExtractingTest {
                                 Lab.repository()
                                         .resolve("dist/install/self-extracting")
                                         .toString(),
-                                folder.toString()))
+                                directory.toString()))
                 .expectSuccess();
     }
 
     private void unpack() {
-        assertThat(run(folder.resolve("program").toString())).isEqualTo("works\n");
+        assertThat(run(directory.resolve("program").toString())).isEqualTo("works\n");
     }
 
     private String run(String... command) {
         return new Shell()
-                .with("PATH", folder.resolve("path") + ":" + System.getenv("PATH"))
-                .with("K3S_DATA_DIR", folder.resolve("k3s").toString())
+                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
+                .with("K3S_DATA_DIR", directory.resolve("k3s").toString())
                 .run(LIMIT, List.of(command))
                 .expectSuccess();
     }
 
     @Test
     void unpackingIsAnnouncedOnceOnATerminal() {
-        String[] atTerminal = {"script", "-qec", folder.resolve("program").toString(), "/dev/null"};
+        String[] atTerminal = {"script", "-qec", directory.resolve("program").toString(), "/dev/null"};
         assertThat(run(atTerminal)).contains("unpacking into").endsWith("works\r\n");
         assertThat(run(atTerminal)).isEqualTo("works\r\n");
     }

@@ -22,7 +22,7 @@ final class UpgradeScriptTest {
     private static final String WANTED = "v1.36.0+kvorum2";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ImageScript script;
     private Path program;
@@ -36,19 +36,19 @@ final class UpgradeScriptTest {
     void release() throws IOException {
         script = new ImageScript(
                 "k3s-upgrade",
-                folder,
+                directory,
                 text -> text.replace("/host", "")
-                        .replace("/proc/", folder + "/proc/")
-                        .replace("/dev/termination-log", folder + "/said"));
+                        .replace("/proc/", directory + "/proc/")
+                        .replace("/dev/termination-log", directory + "/said"));
         script.provide("chroot", "exec \"$@\"");
         script.provide("uname", "echo x86_64");
         script.provide("sync", "");
         process = new ProcessBuilder("sleep", "60").start();
         File shown = shown().toFile();
-        File next = folder.resolve("proc/0").toFile();
+        File next = directory.resolve("proc/0").toFile();
         restarted = process.onExit().thenApply(_ -> shown.renameTo(next));
-        program = folder.resolve("bin/k3s");
-        release = folder.resolve("releases/download/" + WANTED);
+        program = directory.resolve("bin/k3s");
+        release = directory.resolve("releases/download/" + WANTED);
         ImageScript.write(release.resolve("k3s"), programOf("wanted", WANTED));
         new Shell()
                 .run(
@@ -63,7 +63,7 @@ final class UpgradeScriptTest {
 
     /** The process's directory in the fake /proc. */
     private Path shown() {
-        return folder.resolve("proc/" + process.pid());
+        return directory.resolve("proc/" + process.pid());
     }
 
     private void node(String hash, String version) throws IOException {
@@ -74,7 +74,7 @@ final class UpgradeScriptTest {
     private void run(String hash) throws IOException {
         Files.createDirectories(shown());
         Files.writeString(shown().resolve("cmdline"), "java\0io.kvorum.cli.Main\0");
-        Path address = Files.writeString(folder.resolve("address"), folder.resolve("releases") + "\n");
+        Path address = Files.writeString(directory.resolve("address"), directory.resolve("releases") + "\n");
         Files.writeString(
                 shown().resolve("environ"),
                 "KVORUM_ARGUMENTS=server\037\0KVORUM_SELF=%s\0KVORUM_HOME=/data/%s\0KVORUM_RELEASES_FILE=%s\0"

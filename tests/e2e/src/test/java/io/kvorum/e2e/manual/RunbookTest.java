@@ -312,14 +312,14 @@ final class RunbookTest {
     @Order(11)
     void theMonitoringJobsSucceed() throws IOException {
         Block manifest = block("Monitoring etcd Health", 1);
-        Path folder = machines.lab().path(h(1), "/home/admin");
-        Files.writeString(folder.resolve("etcd-monitor.yaml"), manifest.text());
+        Path directory = machines.lab().path(h(1), "/home/admin");
+        Files.writeString(directory.resolve("etcd-monitor.yaml"), manifest.text());
         play(h(1), block("Monitoring etcd Health", 2));
         // the schedule's next run may be five minutes away: one is started by hand, and a second schedule is quicker
         kubectl("create job -n kube-system now --from=cronjob/etcd-health-check");
         String quicker =
                 manifest.text().replace("etcd-health-check", "each-minute").replace("*/5 * * * *", "* * * * *");
-        Files.writeString(folder.resolve("each-minute.yaml"), quicker);
+        Files.writeString(directory.resolve("each-minute.yaml"), quicker);
         kubectl("apply -f /home/admin/each-minute.yaml");
         kubectl("wait -n kube-system --for=condition=Complete job/now --timeout=100s");
         root(h(1), "k3s certificate trust");
@@ -481,6 +481,6 @@ final class RunbookTest {
             %s/programs/bin/nft list ruleset
             find /sys/fs/cgroup -type d -name '*kubepods*'
             find /var/log /run -maxdepth 1 -name pods -o -name containers -o -name containerd -o -name nri
-            """.formatted(Distribution.FOLDER)).lines().toList();
+            """.formatted(Distribution.DIRECTORY)).lines().toList();
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Requests one address continuously from several clients until it is closed. Every second request has a body. */
 final class ContinuousClients implements AutoCloseable {
     private static final int CALLERS = 8;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -32,7 +32,7 @@ final class ContinuousClients implements AutoCloseable {
     }
 
     ContinuousClients(URI address, int count) {
-        HttpRequest get = HttpRequest.newBuilder(address).timeout(PATIENCE).build();
+        HttpRequest get = HttpRequest.newBuilder(address).timeout(TIMEOUT).build();
         for (int i = 0; i < count; i++) {
             callers.execute(() -> {
                 while (isOpen) {
@@ -59,8 +59,8 @@ final class ContinuousClients implements AutoCloseable {
     private void order(URI address) {
         try {
             var connection = (HttpURLConnection) address.toURL().openConnection();
-            connection.setConnectTimeout((int) PATIENCE.toMillis());
-            connection.setReadTimeout((int) PATIENCE.toMillis());
+            connection.setConnectTimeout((int) TIMEOUT.toMillis());
+            connection.setReadTimeout((int) TIMEOUT.toMillis());
             connection.setRequestProperty("Connection", "close");
             connection.setDoOutput(true);
             try (OutputStream out = connection.getOutputStream()) {

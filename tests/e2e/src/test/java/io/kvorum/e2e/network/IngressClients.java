@@ -102,7 +102,7 @@ final class IngressClients {
                 middlewares: [{name: till-password}, {name: till-strip}]
             """;
 
-    private boolean isRefused(String url, String... options) {
+    private boolean isRejected(String url, String... options) {
         return asked(url, options).contains("401 Unauthorized");
     }
 
@@ -113,14 +113,14 @@ final class IngressClients {
                 "the till",
                 SOON,
                 () -> asked("http://till.example/till/", "-u", "anna:first").contains("Welcome"));
-        Await.until("a request for the password", SOON, () -> isRefused("http://till.example/till/"));
+        Await.until("a request for the password", SOON, () -> isRejected("http://till.example/till/"));
 
         server.apply(TILL.formatted(user("anna", "second")));
         Await.until(
                 "the new password",
                 SOON,
                 () -> asked("https://till.example/till/", "-u", "anna:second").contains("Welcome"));
-        Await.until("an end of the old one", SOON, () -> isRefused("http://till.example/till/", "-u", "anna:first"));
+        Await.until("an end of the old one", SOON, () -> isRejected("http://till.example/till/", "-u", "anna:first"));
 
         server.kubectl("delete", "middleware", "till-password");
         Await.until(

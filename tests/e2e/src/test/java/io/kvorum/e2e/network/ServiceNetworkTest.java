@@ -257,16 +257,16 @@ class ServiceNetworkTest {
     void aNetworkPolicyActsFromAPodsStartAndFollowsLabels() {
         server.apply(GUARDED);
         server.kubectl("-n", "guarded", "wait", "--for=condition=Ready", "pod/safe", "--timeout=60s");
-        int refused = 7;
-        assertThat(askSafe().exitCode()).isEqualTo(refused);
+        int rejected = 7;
+        assertThat(askSafe().exitCode()).isEqualTo(rejected);
         assertThat(inSafe("curl -s --max-time 2 http://web.default.svc.cluster.local:8080"))
                 .as("the name is found, as it may ask cluster DNS, and the connection refused")
-                .isEqualTo(refused);
+                .isEqualTo(rejected);
 
         server.kubectl("label", "pod", "asker", "may=enter");
         Await.until("an answer for the labelled pod", SOON, () -> askSafe().exitCode() == 0);
         server.kubectl("label", "pod", "asker", "may-");
-        Await.until("a refusal without the label", SOON, () -> askSafe().exitCode() == refused);
+        Await.until("a refusal without the label", SOON, () -> askSafe().exitCode() == rejected);
 
         server.kubectl("delete", "namespace", "guarded", "--wait=false");
     }

@@ -98,7 +98,7 @@ class TraefikUpgradeTest {
                 host,
                 "kvorum",
                 command.stream()
-                        .map(word -> word.replace(Distribution.FOLDER.toString(), distribution.toString()))
+                        .map(word -> word.replace(Distribution.DIRECTORY.toString(), distribution.toString()))
                         .toList());
     }
 

@@ -120,7 +120,7 @@ class AgentsTest {
                 .containsPattern("h1\\s+Ready\\s+control-plane")
                 .containsPattern("h2\\s+Ready\\s+<none>")
                 .containsPattern("h3\\s+Ready\\s+<none>");
-        Path folder = second.path("/var/lib/rancher/k3s/agent");
+        Path directory = second.path("/var/lib/rancher/k3s/agent");
         for (String file : List.of(
                 "client-ca.crt",
                 "server-ca.crt",
@@ -129,10 +129,10 @@ class AgentsTest {
                 "serving-kubelet.crt",
                 "kubelet.kubeconfig",
                 "etc/k3s-agent-load-balancer.json")) {
-            assertThat(folder.resolve(file)).exists();
+            assertThat(directory.resolve(file)).exists();
         }
         assertThat(mode(second.path("/etc/rancher/node/password"))).isEqualTo("rw-------");
-        assertThat(mode(folder.resolve("client-kubelet.key"))).isEqualTo("rw-------");
+        assertThat(mode(directory.resolve("client-kubelet.key"))).isEqualTo("rw-------");
     }
 
     @Test
@@ -221,7 +221,7 @@ class AgentsTest {
 
         assertThat(status("curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", door))
                 .isEqualTo("401");
-        String folder = "/var/lib/rancher/k3s/agent/";
+        String directory = "/var/lib/rancher/k3s/agent/";
         assertThat(status(
                         "curl",
                         "-s",
@@ -230,11 +230,11 @@ class AgentsTest {
                         "-w",
                         "%{http_code}",
                         "--cacert",
-                        folder + "server-ca.crt",
+                        directory + "server-ca.crt",
                         "--cert",
-                        folder + "client-kubelet.crt",
+                        directory + "client-kubelet.crt",
                         "--key",
-                        folder + "client-kubelet.key",
+                        directory + "client-kubelet.key",
                         door))
                 .isEqualTo("403");
     }
@@ -256,8 +256,8 @@ class AgentsTest {
 
     @Test
     @Order(8)
-    void anImageThatOneNodeHasStartsOnAnotherWithoutARegistry(@TempDir Path folder) {
-        Path archive = folder.resolve("till.tar");
+    void anImageThatOneNodeHasStartsOnAnotherWithoutARegistry(@TempDir Path directory) {
+        Path archive = directory.resolve("till.tar");
         String image = "shop.example/tools/till:1";
         Path maker = Lab.repository().resolve("tests/lab/mkimage");
         server.shell()

@@ -63,11 +63,11 @@ class PodBehaviourTest {
                         .out()
                         .equals("started\nstarted\n"));
         String volume = server.kubectl("get", "pvc", "data-db-0", "-o", "jsonpath={.spec.volumeName}");
-        Path folder = lab.path(
+        Path directory = lab.path(
                 "h1",
                 server.kubectl("get", "pv", volume, "-o", "jsonpath={.spec.local.path}")
                         .strip());
-        assertThat(folder).isDirectoryContaining("glob:**/starts");
+        assertThat(directory).isDirectoryContaining("glob:**/starts");
         server.kubectl(
                 "patch", "pvc", "data-db-0", "-p", "{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"2Gi\"}}}}");
         server.kubectl("wait", "--for=jsonpath={.status.capacity.storage}=2Gi", "pvc/data-db-0", "--timeout=60s");
@@ -81,7 +81,7 @@ class PodBehaviourTest {
                 "the volume is removed",
                 SOON,
                 () -> server.tryKubectl("get", "pv", volume).err().contains("not found"));
-        assertThat(folder).doesNotExist();
+        assertThat(directory).doesNotExist();
     }
 
     @Test
@@ -129,11 +129,11 @@ class PodBehaviourTest {
 
     @Test
     void aPodDoesNotRunWithLessIsolationThanRequested() {
-        refused("own-users", "Pending", "FailedCreatePodSandBox", "can't set `spec.hostUsers: false`");
-        refused("unsafe", "Failed", "SysctlForbidden", "forbidden sysctl: \"net.core.somaxconn\"");
+        rejected("own-users", "Pending", "FailedCreatePodSandBox", "can't set `spec.hostUsers: false`");
+        rejected("unsafe", "Failed", "SysctlForbidden", "forbidden sysctl: \"net.core.somaxconn\"");
     }
 
-    private static void refused(String pod, String phase, String reason, String message) {
+    private static void rejected(String pod, String phase, String reason, String message) {
         String events = "--field-selector=involvedObject.name=" + pod + ",reason=" + reason;
         Await.until(
                 "the refusal of " + pod,

@@ -40,16 +40,16 @@ final class PrivateRegistry implements AutoCloseable {
     }
 
     /**
-     * @param folder for the certificate, {@code registry.pem}, and the unpacked image
+     * @param directory for the certificate, {@code registry.pem}, and the unpacked image
      * @param archive an image as an OCI layout
      * @param credentials {@code user:password}
      */
-    static PrivateRegistry start(Path folder, Path archive, String address, String credentials) throws Exception {
+    static PrivateRegistry start(Path directory, Path archive, String address, String credentials) throws Exception {
         var shell = new Shell();
-        Path layout = Files.createDirectories(folder.resolve("layout"));
+        Path layout = Files.createDirectories(directory.resolve("layout"));
         shell.run(Duration.ofSeconds(60), List.of("tar", "-xf", archive.toString(), "-C", layout.toString()))
                 .expectSuccess();
-        Path keys = folder.resolve("registry.p12");
+        Path keys = directory.resolve("registry.p12");
         String keytool = System.getProperty("java.home") + "/bin/keytool";
         shell.run(
                         Duration.ofSeconds(60),
@@ -84,7 +84,7 @@ final class PrivateRegistry implements AutoCloseable {
                                 "-alias",
                                 "own",
                                 "-file",
-                                folder.resolve("registry.pem").toString()))
+                                directory.resolve("registry.pem").toString()))
                 .expectSuccess();
         HttpsServer server = HttpsServer.create(new InetSocketAddress(address, 0), 16);
         server.setHttpsConfigurator(new HttpsConfigurator(tls(keys)));

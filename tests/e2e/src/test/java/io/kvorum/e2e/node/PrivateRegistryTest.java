@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a node that pulls images as its {@code registries.yaml} specifies. */
 class PrivateRegistryTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @RegisterExtension
     private static final Lab lab = new Lab("privat", "10.99.0", 1);
@@ -33,16 +33,19 @@ class PrivateRegistryTest {
     @BeforeAll
     static void start() throws Exception {
         registry = PrivateRegistry.start(
-                folder, Distribution.FOLDER.resolve("images/busybox.tar"), lab.subnet() + ".253", "till:open sesame");
-        Path tenantDirectory = Files.createDirectory(folder.resolve("tenant"));
+                directory,
+                Distribution.DIRECTORY.resolve("images/busybox.tar"),
+                lab.subnet() + ".253",
+                "till:open sesame");
+        Path tenantDirectory = Files.createDirectory(directory.resolve("tenant"));
         tenantRegistry = PrivateRegistry.start(
                 tenantDirectory,
                 // An image that the node imports from an archive would be available to all pods.
-                Distribution.FOLDER.resolve("images/on-demand/k3s-upgrade.tar"),
+                Distribution.DIRECTORY.resolve("images/on-demand/k3s-upgrade.tar"),
                 lab.subnet() + ".253",
                 "tenant:secret");
         Path settings = Files.createDirectories(lab.path("h1", "/etc/rancher/k3s"));
-        Files.copy(folder.resolve("registry.pem"), settings.resolve("registry.pem"));
+        Files.copy(directory.resolve("registry.pem"), settings.resolve("registry.pem"));
         Files.copy(tenantDirectory.resolve("registry.pem"), settings.resolve("tenant.pem"));
         Files.writeString(
                 settings.resolve("registries.yaml"), """

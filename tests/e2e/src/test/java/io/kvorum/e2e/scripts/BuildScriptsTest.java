@@ -145,12 +145,12 @@ final class BuildScriptsTest {
 
     @Test
     void quickstartRebuildsWhenAnyModuleChanges() throws IOException {
-        List<String> folders;
+        List<String> directories;
         try (Stream<String> lines = Files.lines(Lab.repository().resolve("pom.xml"))) {
-            folders = lines.filter(line -> line.contains("<module>"))
+            directories = lines.filter(line -> line.contains("<module>"))
                     .map(line -> line.replaceFirst(".*<module>([a-z]+).*", "$1"))
                     .distinct()
-                    .filter(folder -> !folder.equals("tests"))
+                    .filter(directory -> !directory.equals("tests"))
                     .toList();
         }
 
@@ -159,7 +159,7 @@ final class BuildScriptsTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(watched.split(" ")).containsAll(folders);
+        assertThat(watched.split(" ")).containsAll(directories);
     }
 
     @Test

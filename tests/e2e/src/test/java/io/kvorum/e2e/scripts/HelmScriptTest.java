@@ -15,7 +15,7 @@ final class HelmScriptTest {
     private static final int ABORTED = 65;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Helm names the file that it fetches as the address does. */
     @Test
@@ -41,23 +41,24 @@ final class HelmScriptTest {
                   pull) : >"$4/shop.tgz" ;;
                   list) cat "%1$s/releases" ;;
                   upgrade) cp "%1$s/failed" "%1$s/releases"; exit 1 ;;
-                esac""".formatted(folder));
+                esac""".formatted(directory));
         Shell shell = chart().with("FAILURE_POLICY", "abort");
 
-        Files.writeString(folder.resolve("releases"), "[]");
-        Files.writeString(folder.resolve("failed"), "[]");
+        Files.writeString(directory.resolve("releases"), "[]");
+        Files.writeString(directory.resolve("failed"), "[]");
         assertThat(script.run(shell, "install").exitCode()).isEqualTo(1);
 
-        Files.writeString(folder.resolve("failed"), "[{\"name\":\"shop\",\"status\":\"failed\"}]");
+        Files.writeString(directory.resolve("failed"), "[{\"name\":\"shop\",\"status\":\"failed\"}]");
         assertThat(script.run(shell, "install").exitCode()).isEqualTo(ABORTED);
     }
 
     private ImageScript script(String helm) throws IOException {
-        Files.createDirectories(folder.resolve("tmp"));
+        Files.createDirectories(directory.resolve("tmp"));
         var script = new ImageScript(
                 "helm",
-                folder,
-                text -> text.replace("/tmp/", folder + "/tmp/").replace("/dev/termination-log", folder + "/said"));
+                directory,
+                text -> text.replace("/tmp/", directory + "/tmp/")
+                        .replace("/dev/termination-log", directory + "/said"));
         script.provide("helm", helm);
         return script;
     }

@@ -34,7 +34,7 @@ final class BaselineCpuTest {
         return new Shell()
                 .run(
                         Duration.ofMinutes(3),
-                        List.of("sh", "-c", script, directory.toString(), Distribution.FOLDER.toString()))
+                        List.of("sh", "-c", script, directory.toString(), Distribution.DIRECTORY.toString()))
                 .expectSuccess();
     }
 
@@ -47,7 +47,7 @@ final class BaselineCpuTest {
         "crictl, command, io.kvorum.crictl.Crictl --version"
     })
     void javaStartsFromEachAotCache(String cache, String options, String main) {
-        assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/kvorum.aot")), "built without AOT caches");
+        assumeTrue(Files.exists(Distribution.DIRECTORY.resolve("lib/kvorum.aot")), "built without AOT caches");
 
         assertThat(emulate(
                         "$home/runtime/bin/java @$home/lib/jvm.options @$home/lib/%s.options -XX:AOTMode=on -XX:AOTCache=$home/lib/%s.aot -cp $home/lib/kvorum.jar %s"

@@ -18,7 +18,7 @@ final class CommandStartTest {
     @ParameterizedTest
     @ValueSource(strings = {"etcdctl", "crictl", "k3s"})
     void everyToolUsesItsAotCache(String tool) {
-        assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/kvorum.aot")), "built without AOT caches");
+        assumeTrue(Files.exists(Distribution.DIRECTORY.resolve("lib/kvorum.aot")), "built without AOT caches");
         new Shell()
                 .with("JDK_JAVA_OPTIONS", "-XX:AOTMode=on")
                 .run(Duration.ofMinutes(1), List.of(Distribution.program(tool).toString(), "--help"))

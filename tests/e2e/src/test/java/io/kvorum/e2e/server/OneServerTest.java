@@ -442,10 +442,11 @@ class OneServerTest {
 
     @Test
     void secretsAreReadableByRootAlone() throws IOException {
-        Path serverFolder = lab.path("h1", "/var/lib/rancher/k3s/server");
-        assertThat(Files.readString(serverFolder.resolve("token"))).matches("K10[0-9a-f]{64}::server:[0-9a-f]{32}\n");
+        Path serverDirectory = lab.path("h1", "/var/lib/rancher/k3s/server");
+        assertThat(Files.readString(serverDirectory.resolve("token")))
+                .matches("K10[0-9a-f]{64}::server:[0-9a-f]{32}\n");
         for (String secret : new String[] {"token", "tls/server-ca.key", "tls/service.key"}) {
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(serverFolder.resolve(secret))))
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(serverDirectory.resolve(secret))))
                     .as(secret.toLowerCase(Locale.ROOT))
                     .isEqualTo("rw-------");
         }

@@ -28,7 +28,7 @@ class StartFailureTest {
 
     @Test
     void missingCniPluginsAreNamed() {
-        String script = "unshare --mount sh -c 'for d in /usr/lib/cni /opt/cni/bin " + Distribution.FOLDER
+        String script = "unshare --mount sh -c 'for d in /usr/lib/cni /opt/cni/bin " + Distribution.DIRECTORY
                 + "/programs/cni; do [ ! -d $d ] || mount -t tmpfs none $d; done; exec %s server --data-dir /tmp/cni'";
 
         assertThat(onlyLine(run(script))).contains("CNI plugins").contains("install Kvorum again");

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinearizabilityChecker<S, I, O> {
     private final Model<S, I, O> model;
-    private final long mostSteps;
+    private final long maxSteps;
 
-    /** @param mostSteps the number of calls tried before giving up; a correct history needs little more than one step per call */
-    public LinearizabilityChecker(Model<S, I, O> model, long mostSteps) {
+    /** @param maxSteps the number of calls tried before giving up; a correct history needs little more than one step per call */
+    public LinearizabilityChecker(Model<S, I, O> model, long maxSteps) {
         this.model = model;
-        this.mostSteps = mostSteps;
+        this.maxSteps = maxSteps;
     }
 
     public CheckResult<I, O> check(List<Call<I, O>> history) {
@@ -54,7 +54,7 @@ public final class LinearizabilityChecker<S, I, O> {
             int from = 0;
             while (answeredDone < answered) {
                 Frame<S> taken = takeNext(state, from);
-                if (steps > mostSteps) {
+                if (steps > maxSteps) {
                     return new CheckResult.Undecided<>(steps);
                 }
                 if (taken != null) {

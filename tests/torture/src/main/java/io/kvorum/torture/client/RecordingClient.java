@@ -69,7 +69,7 @@ public final class RecordingClient {
         long calledAt = System.nanoTime();
         Echo echo;
         try {
-            echo = send(rack.door(seat.host()).kv(patience()), input, isSerializable);
+            echo = send(rack.door(seat.host()).kv(timeout()), input, isSerializable);
         } catch (StatusRuntimeException e) {
             tally.failed(e.getStatus());
             echo = null;
@@ -86,7 +86,7 @@ public final class RecordingClient {
         return echo;
     }
 
-    Duration patience() {
+    Duration timeout() {
         return Duration.ofMillis(500 + random.nextLong(3000));
     }
 

@@ -19,15 +19,15 @@ public record JavaCommand(Path options) {
         if (libraries != null && Files.exists(Path.of(libraries, "jvm.options"))) {
             return new JavaCommand(Path.of(libraries, "jvm.options"));
         }
-        Path folder = Path.of("").toAbsolutePath();
-        while (folder != null && !Files.exists(folder.resolve("dist/launcher/jvm.options"))) {
-            folder = folder.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (directory != null && !Files.exists(directory.resolve("dist/launcher/jvm.options"))) {
+            directory = directory.getParent();
         }
-        if (folder == null) {
+        if (directory == null) {
             throw new IllegalStateException(
                     "not inside a checkout: " + Path.of("").toAbsolutePath());
         }
-        return new JavaCommand(folder.resolve("dist/launcher/jvm.options"));
+        return new JavaCommand(directory.resolve("dist/launcher/jvm.options"));
     }
 
     /** KVORUM_LIB is the distribution's library directory, with which processes start in a third of the time. */

@@ -13,14 +13,14 @@ import java.util.Optional;
 public final class LabTestbed implements Testbed {
     private static final String DISK_SIZE = "size=768m";
 
-    private final Path folder;
+    private final Path directory;
     private final int hosts;
     private final Path lab;
     private final String subnet;
     private final Shell shell;
 
-    private LabTestbed(Path folder, int hosts, Path lab, Map<String, String> environment) {
-        this.folder = folder;
+    private LabTestbed(Path directory, int hosts, Path lab, Map<String, String> environment) {
+        this.directory = directory;
         this.hosts = hosts;
         this.lab = lab;
         this.subnet = environment.getOrDefault("LAB_SUBNET", "");
@@ -40,7 +40,7 @@ public final class LabTestbed implements Testbed {
      *
      * @param hasSmallDisks false to keep the data on the real disk, which must not be filled
      */
-    public static LabTestbed up(Path folder, int hosts, boolean hasSmallDisks) {
+    public static LabTestbed up(Path directory, int hosts, boolean hasSmallDisks) {
         Map<String, String> own = System.getenv();
         String name = own.getOrDefault("LAB_NAME", "tortur");
         Map<String, String> environment = Map.of(
@@ -51,7 +51,7 @@ public final class LabTestbed implements Testbed {
                                 "LAB_DIR",
                                 Path.of(System.getProperty("java.io.tmpdir"), name + ".d")
                                         .toString()));
-        var site = new LabTestbed(folder, hosts, tool(), environment);
+        var site = new LabTestbed(directory, hosts, tool(), environment);
         site.makeDisks(hasSmallDisks);
         site.shell.run(List.of(site.lab.toString(), "down"));
         site.lab("up", Integer.toString(hosts));
@@ -59,15 +59,15 @@ public final class LabTestbed implements Testbed {
     }
 
     private static Path tool() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (folder != null && !Files.exists(folder.resolve("tests/lab/lab"))) {
-            folder = folder.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (directory != null && !Files.exists(directory.resolve("tests/lab/lab"))) {
+            directory = directory.getParent();
         }
-        if (folder == null) {
+        if (directory == null) {
             throw new IllegalStateException(
                     "not inside a checkout: " + Path.of("").toAbsolutePath());
         }
-        return folder.resolve("tests/lab/lab");
+        return directory.resolve("tests/lab/lab");
     }
 
     /** Must run before the hosts start, because they see only the mounts that exist then. */
@@ -148,7 +148,7 @@ public final class LabTestbed implements Testbed {
 
     @Override
     public Path disk(int host) {
-        return folder.resolve("disks").resolve(name(host));
+        return directory.resolve("disks").resolve(name(host));
     }
 
     @Override

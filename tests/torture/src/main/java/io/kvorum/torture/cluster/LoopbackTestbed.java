@@ -11,11 +11,11 @@ import java.util.List;
 
 /** Runs all members on loopback, without network or disk faults. */
 public final class LoopbackTestbed implements Testbed {
-    private final Path folder;
+    private final Path directory;
     private final List<Integer> ports;
 
-    public LoopbackTestbed(Path folder, int hosts) {
-        this.folder = folder;
+    public LoopbackTestbed(Path directory, int hosts) {
+        this.directory = directory;
         this.ports = freePorts(2 * hosts);
         for (int host = 1; host <= hosts; host++) {
             try {
@@ -75,7 +75,7 @@ public final class LoopbackTestbed implements Testbed {
 
     @Override
     public Path disk(int host) {
-        return folder.resolve("h" + host);
+        return directory.resolve("h" + host);
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class MemberSlots implements AutoCloseable {
     private static final String TOKEN = "torture";
 
     private final Testbed site;
-    private final Path folder;
+    private final Path directory;
     private final JavaCommand java;
     private final List<MemberSlot> seats;
     private final Map<Integer, MemberConnection> doors;
@@ -33,9 +33,9 @@ public final class MemberSlots implements AutoCloseable {
     private List<String> extraFlags = List.of();
 
     /** The initial members use the first hosts; the others stay free for members added later. */
-    public MemberSlots(Testbed site, Path folder, JavaCommand java, int members, RunStatistics tally) {
+    public MemberSlots(Testbed site, Path directory, JavaCommand java, int members, RunStatistics tally) {
         this.site = site;
-        this.folder = folder;
+        this.directory = directory;
         this.java = java;
         this.tally = tally;
         this.seats =
@@ -44,7 +44,7 @@ public final class MemberSlots implements AutoCloseable {
         String cluster = first.stream()
                 .map(seat -> "m%d=%s".formatted(seat.host(), peerUrl(seat.host())))
                 .collect(Collectors.joining(","));
-        first.forEach(seat -> seat.take(new Sitter(nextName(), 0, folderOf(seat), cluster)));
+        first.forEach(seat -> seat.take(new Sitter(nextName(), 0, directoryOf(seat), cluster)));
         certify(cluster, 0);
         this.doors = IntStream.rangeClosed(1, site.hosts())
                 .boxed()
@@ -55,12 +55,12 @@ public final class MemberSlots implements AutoCloseable {
         return "m" + ++named;
     }
 
-    private Path folderOf(MemberSlot seat) {
+    private Path directoryOf(MemberSlot seat) {
         return site.disk(seat.host()).resolve("data");
     }
 
     private Path certificates() {
-        return folder.resolve("certificates");
+        return directory.resolve("certificates");
     }
 
     String peerUrl(int host) {
@@ -131,7 +131,7 @@ public final class MemberSlots implements AutoCloseable {
         String name = nextName();
         String cluster = name + "=" + peerUrl(seat.host());
         certify(cluster, id);
-        seat.take(new Sitter(name, id, folderOf(seat), cluster));
+        seat.take(new Sitter(name, id, directoryOf(seat), cluster));
         restart(seat);
     }
 
@@ -206,7 +206,7 @@ public final class MemberSlots implements AutoCloseable {
     }
 
     private Path log(MemberSlot seat, Sitter sitter) {
-        return folder.resolve("h%d-%s.log".formatted(seat.host(), sitter.name()));
+        return directory.resolve("h%d-%s.log".formatted(seat.host(), sitter.name()));
     }
 
     /** The last characters of the member's log. */
@@ -299,12 +299,12 @@ public final class MemberSlots implements AutoCloseable {
         }
     }
 
-    public static void delete(Path folder) {
-        if (!Files.exists(folder)) {
+    public static void delete(Path directory) {
+        if (!Files.exists(directory)) {
             return;
         }
         try {
-            Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult visitFile(Path each, BasicFileAttributes attributes) throws IOException {
                     Files.deleteIfExists(each);
@@ -318,7 +318,7 @@ public final class MemberSlots implements AutoCloseable {
                 }
             });
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + folder, e);
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
  * a time.
  */
 public final class Membership {
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration PROMOTION = Duration.ofSeconds(15);
 
     private final MemberSlots rack;
@@ -107,7 +107,7 @@ public final class Membership {
         }
         try {
             long id = rack.door(leader.get().host())
-                    .cluster(PATIENCE)
+                    .cluster(TIMEOUT)
                     .memberAdd(MemberAddRequest.newBuilder()
                             .addPeerURLs(rack.peerUrl(free.get().host()))
                             .setIsLearner(true)
@@ -136,7 +136,7 @@ public final class Membership {
                 return false;
             }
             rack.door(leader.get().host())
-                    .cluster(PATIENCE)
+                    .cluster(TIMEOUT)
                     .memberPromote(MemberPromoteRequest.newBuilder().setID(id).build());
             return true;
         } catch (StatusRuntimeException e) {
@@ -153,7 +153,7 @@ public final class Membership {
         if (member.isPresent() && leader.isPresent()) {
             try {
                 rack.door(leader.get().host())
-                        .cluster(PATIENCE)
+                        .cluster(TIMEOUT)
                         .memberRemove(MemberRemoveRequest.newBuilder()
                                 .setID(member.get().getID())
                                 .build());

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** Injects the faults of a schedule. One thread runs one schedule; two may run concurrently. */
 public final class FaultInjector {
     private static final int FEWEST_MEMBERS = 3;
-    private static final Duration REFUSAL = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration REJECTION = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int ENOUGH_WRITES = 50;
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
@@ -231,7 +231,7 @@ public final class FaultInjector {
         noteIfLeader(seat);
         rack.kill(seat);
         MemberConnection door = rack.door(other(seat).host());
-        Recovery.await(() -> revision(door, PATIENCE).isPresent(), LONGEST_WAIT);
+        Recovery.await(() -> revision(door, TIMEOUT).isPresent(), LONGEST_WAIT);
         new BulkWrites(door, tally, random).outrunLog();
         writeLargeValuesBeside(seat);
         site.throttle(seat.host(), TRANSFER_KBIT_PER_SECOND);
@@ -301,8 +301,8 @@ public final class FaultInjector {
             // the administrator removed the member in the meantime, and its log with it
             return FaultInjector::nothing;
         }
-        boolean hasRefused = process == null || !process.isRunning();
-        if (!hasRefused || !rack.logEnd(seat, 3000).contains("corrupt")) {
+        boolean hasRejected = process == null || !process.isRunning();
+        if (!hasRejected || !rack.logEnd(seat, 3000).contains("corrupt")) {
             verdict.broken(
                     "a damaged log is detected and reported",
                     "h%d started on it or did not report it; its log: %s"
@@ -327,11 +327,11 @@ public final class FaultInjector {
     private boolean allAnswer() {
         return rack.taken().stream()
                 .allMatch(other -> !other.isBroken()
-                        && revision(rack.door(other.host()), PATIENCE).isPresent());
+                        && revision(rack.door(other.host()), TIMEOUT).isPresent());
     }
 
     private static void awaitEnd(@Nullable MemberProcess process) throws InterruptedException {
-        long end = System.nanoTime() + REFUSAL.toNanos();
+        long end = System.nanoTime() + REJECTION.toNanos();
         while (process != null && process.isRunning() && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(50);
         }
@@ -349,20 +349,20 @@ public final class FaultInjector {
         }
         rack.restart(seat);
         MemberProcess process = seat.process();
-        if (Recovery.await(() -> hasEnded(process) || serves(seat, process), REFUSAL) && !hasEnded(process)) {
+        if (Recovery.await(() -> hasEnded(process) || serves(seat, process), REJECTION) && !hasEnded(process)) {
             tally.note("a flipped bit in a database had no effect");
             return FaultInjector::nothing;
         }
         if (!sitter.equals(seat.sitter())) {
             return FaultInjector::nothing; // removed in the meantime
         }
-        boolean hasRefused = hasEnded(process);
-        if (hasRefused && !rack.logEnd(seat, 3000).contains("is damaged")) {
+        boolean hasRejected = hasEnded(process);
+        if (hasRejected && !rack.logEnd(seat, 3000).contains("is damaged")) {
             verdict.broken(
                     "a damaged database is detected and reported",
                     "h%d exited without reporting it; its log: %s".formatted(seat.host(), rack.logEnd(seat, 3000)));
         }
-        if (!hasRefused) {
+        if (!hasRejected) {
             return FaultInjector::nothing; // it cannot serve without the others; its recovery is checked later
         }
         tally.note("a damaged database was found");
@@ -377,7 +377,7 @@ public final class FaultInjector {
     private boolean serves(MemberSlot seat, @Nullable MemberProcess process) {
         return process != null
                 && process.isRunning()
-                && revision(rack.door(seat.host()), PATIENCE).isPresent();
+                && revision(rack.door(seat.host()), TIMEOUT).isPresent();
     }
 
     private Runnable addMember() throws InterruptedException {
@@ -409,7 +409,7 @@ public final class FaultInjector {
                 .leader()
                 .filter(leader -> !leader.equals(seat))
                 .ifPresent(leader -> attempt(
-                        () -> rack.door(leader.host()).maintenance(PATIENCE).moveLeader(request)));
+                        () -> rack.door(leader.host()).maintenance(TIMEOUT).moveLeader(request)));
     }
 
     private Runnable compact() {
@@ -418,7 +418,7 @@ public final class FaultInjector {
         MemberSlot seat = taken.get(random.nextInt(taken.size()));
         if (revision > 1) {
             attempt(() -> rack.door(seat.host())
-                    .kv(PATIENCE)
+                    .kv(TIMEOUT)
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(revision)
                             .setPhysical(random.nextBoolean())

@@ -25,7 +25,7 @@ public final class Recovery {
     private static final int FEWEST_MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration UNTIL_LATE = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Testbed site;
     private final MemberSlots rack;
@@ -107,7 +107,7 @@ public final class Recovery {
 
     private static boolean hasStopped(MemberConnection door) {
         try {
-            door.kv(PATIENCE)
+            door.kv(TIMEOUT)
                     .range(RangeRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("nothing"))
                             .setSerializable(true)
@@ -139,7 +139,7 @@ public final class Recovery {
     private boolean answers(MemberSlot seat) throws InterruptedException {
         MemberConnection door = rack.door(seat.host());
         BooleanSupplier hasAnswered =
-                () -> FaultInjector.revision(door, PATIENCE).isPresent();
+                () -> FaultInjector.revision(door, TIMEOUT).isPresent();
         if (await(hasAnswered, UNTIL_LATE)) {
             return true;
         }
@@ -170,7 +170,7 @@ public final class Recovery {
     /** The latest revision, from a linearizable read. */
     public Optional<Long> revision() {
         return rack.doors().stream()
-                .map(door -> FaultInjector.revision(door, PATIENCE))
+                .map(door -> FaultInjector.revision(door, TIMEOUT))
                 .flatMap(Optional::stream)
                 .findFirst();
     }

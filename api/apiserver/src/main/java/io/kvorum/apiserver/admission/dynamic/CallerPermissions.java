@@ -24,7 +24,7 @@ record CallerPermissions(Authorizer authorizer, Caller caller) implements Permis
                 : new Access.ToPath(act.verb(), act.path());
         return switch (authorizer.decide(caller, access)) {
             case Decision.Allowed(String reason) -> new Verdict(true, reason);
-            case Decision.Refused(String reason) -> new Verdict(false, reason);
+            case Decision.Rejected(String reason) -> new Verdict(false, reason);
         };
     }
 

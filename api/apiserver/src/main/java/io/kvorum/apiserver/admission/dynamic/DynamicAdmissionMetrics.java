@@ -73,12 +73,12 @@ public final class DynamicAdmissionMetrics {
     /**
      * Records a webhook response.
      *
-     * @param refusal the code of its denial; 0 for none
+     * @param rejection the code of its denial; 0 for none
      */
-    public void answered(String webhook, Sort sort, Operation operation, int refusal, Duration took) {
-        called(webhook, sort, operation, refusal == 0 ? 200 : refusal, refusal != 0, took);
-        if (refusal != 0) {
-            reject(webhook, sort, operation, "no_error", refusal);
+    public void answered(String webhook, Sort sort, Operation operation, int rejection, Duration took) {
+        called(webhook, sort, operation, rejection == 0 ? 200 : rejection, rejection != 0, took);
+        if (rejection != 0) {
+            reject(webhook, sort, operation, "no_error", rejection);
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Blocks requests until the initial list of webhooks or policies is loaded. Thread-safe. */
 public final class InitialSync {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final String what;
     private final CountDownLatch unread;
@@ -34,7 +34,7 @@ public final class InitialSync {
     /** @throws ApiException 403 when it takes too long */
     public void await(AdmissionRequest request) {
         try {
-            if (!isDone() && !unread.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!isDone() && !unread.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw ApiException.forbidden(
                         request.type().id(),
                         request.name(),

@@ -27,8 +27,8 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
     @Override
     public void change(AdmissionRequest request) {
         if (AdmissionRequests.isPartOf(request, KnownResources.NAMESPACES)) {
-            boolean isRefused = request.operation() == Operation.DELETE && IMMORTAL.contains(request.name());
-            if (isRefused) {
+            boolean isRejected = request.operation() == Operation.DELETE && IMMORTAL.contains(request.name());
+            if (isRejected) {
                 throw AdmissionRequests.forbidden(request, "this namespace may not be deleted");
             }
             return;

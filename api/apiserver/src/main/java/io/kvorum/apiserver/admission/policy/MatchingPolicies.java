@@ -101,8 +101,8 @@ final class MatchingPolicies {
             MatchingPolicies.this.failed(request.asked, policy, binding, why);
         }
 
-        ApiException refusal(String why) {
-            return MatchingPolicies.this.refusal(request.asked, policy, binding, why);
+        ApiException rejection(String why) {
+            return MatchingPolicies.this.rejection(request.asked, policy, binding, why);
         }
     }
 
@@ -160,12 +160,12 @@ final class MatchingPolicies {
 
     private void failed(AdmissionRequest request, Policy policy, @Nullable Binding binding, String why) {
         if (!policy.mayFail()) {
-            ApiStatus status = refusal(request, policy, binding, why).status();
+            ApiStatus status = rejection(request, policy, binding, why).status();
             throw new ApiException(new ApiStatus(422, "Invalid", status.message(), status.details()));
         }
     }
 
-    private ApiException refusal(AdmissionRequest request, Policy policy, @Nullable Binding binding, String why) {
+    private ApiException rejection(AdmissionRequest request, Policy policy, @Nullable Binding binding, String why) {
         String text = "%s '%s'%s denied request: %s"
                 .formatted(
                         sort,

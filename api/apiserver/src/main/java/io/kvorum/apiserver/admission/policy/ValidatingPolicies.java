@@ -35,7 +35,7 @@ final class ValidatingPolicies implements AdmissionPlugin {
         try {
             policies.each(request, concerned -> ask(concerned, findings));
         } catch (ApiException e) {
-            findings.refuse(e);
+            findings.reject(e);
         }
         findings.conclude();
     }
@@ -151,7 +151,7 @@ final class ValidatingPolicies implements AdmissionPlugin {
                 }
             } catch (EvaluationFailed e) {
                 if (!concerned.policy().mayFail()) {
-                    findings.refuse(concerned.refusal(String.valueOf(e.getMessage())));
+                    findings.reject(concerned.rejection(String.valueOf(e.getMessage())));
                 }
             }
         }

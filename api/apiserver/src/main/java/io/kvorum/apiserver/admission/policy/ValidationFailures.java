@@ -32,7 +32,7 @@ final class ValidationFailures {
     private final AdmissionContext context;
     private final DynamicAdmissionMetrics metrics;
     private final ArrayNode audited = Tree.array();
-    private @Nullable ApiException refusal;
+    private @Nullable ApiException rejection;
 
     ValidationFailures(AdmissionContext context, DynamicAdmissionMetrics metrics) {
         this.context = context;
@@ -49,7 +49,7 @@ final class ValidationFailures {
                 case "Warn" ->
                     context.warn("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s"
                             .formatted(policy, binding.name(), finding.message));
-                default -> refuse(refusal(finding, concerned));
+                default -> reject(rejection(finding, concerned));
             }
             count(finding, concerned, action.toLowerCase(Locale.ROOT));
         }
@@ -74,12 +74,12 @@ final class ValidationFailures {
         audited.add(failure);
     }
 
-    void refuse(ApiException other) {
-        refusal = refusal == null ? other : refusal;
+    void reject(ApiException other) {
+        rejection = rejection == null ? other : rejection;
     }
 
-    private static ApiException refusal(Finding finding, Concerned concerned) {
-        ApiStatus plain = concerned.refusal(finding.message).status();
+    private static ApiException rejection(Finding finding, Concerned concerned) {
+        ApiStatus plain = concerned.rejection(finding.message).status();
         int code = switch (finding.reason) {
             case "Unauthorized" -> 401;
             case "Forbidden" -> 403;
@@ -95,8 +95,8 @@ final class ValidationFailures {
         if (!audited.isEmpty()) {
             context.note(FAILURES, audited.toString());
         }
-        if (refusal != null) {
-            throw refusal;
+        if (rejection != null) {
+            throw rejection;
         }
     }
 }

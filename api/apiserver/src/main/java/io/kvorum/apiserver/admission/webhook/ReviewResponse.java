@@ -89,7 +89,7 @@ record ReviewResponse(
     }
 
     /** Returns the error that the client gets for a denial. */
-    ApiException refusal(String webhook) {
+    ApiException rejection(String webhook) {
         String reason = Tree.text(result, "reason");
         String message = Tree.text(result, "message");
         String why = message.isEmpty() ? reason : message;

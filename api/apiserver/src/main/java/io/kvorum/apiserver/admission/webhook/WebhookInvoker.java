@@ -42,22 +42,23 @@ final class WebhookInvoker {
         } catch (EvaluationFailed e) {
             return webhook.mayFail()
                     ? WebhookResult.passedOver(failedOpen, webhook.name())
-                    : WebhookResult.refused(ApiException.forbidden(
+                    : WebhookResult.rejected(ApiException.forbidden(
                             asked.type().id(),
                             asked.name(),
                             "webhook \"%s\": %s%s".formatted(webhook.name(), e.getMessage(), wayOut(webhook))));
         }
         if (asked.isDryRun() && !webhook.takesDryRun()) {
-            return WebhookResult.refused(ApiException.badRequest(
+            return WebhookResult.rejected(ApiException.badRequest(
                     "admission webhook \"%s\" does not support dry run".formatted(webhook.name())));
         }
         Sort sort = mayPatch ? Sort.MUTATING : Sort.VALIDATING;
         long start = System.nanoTime();
         try {
             WebhookResult outcome = WebhookResult.of(answer(webhook, asked, seen, mayPatch), webhook.name());
-            int refusal =
-                    outcome.refusal() == null ? 0 : outcome.refusal().status().code();
-            metrics.answered(webhook.name(), sort, asked.operation(), refusal, since(start));
+            int rejection = outcome.rejection() == null
+                    ? 0
+                    : outcome.rejection().status().code();
+            metrics.answered(webhook.name(), sort, asked.operation(), rejection, since(start));
             return outcome;
         } catch (WebhookFailure e) {
             metrics.failed(webhook.name(), sort, asked.operation(), webhook.mayFail(), since(start));
@@ -94,7 +95,7 @@ final class WebhookInvoker {
                 .log("webhook failed");
         return webhook.mayFail()
                 ? WebhookResult.passedOver(failedOpen, webhook.name())
-                : WebhookResult.refused(ApiException.internal(
+                : WebhookResult.rejected(ApiException.internal(
                         "failed calling webhook \"%s\": %s%s".formatted(webhook.name(), why, wayOut(webhook))));
     }
 

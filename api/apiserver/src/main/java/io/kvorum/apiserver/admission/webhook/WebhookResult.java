@@ -13,22 +13,22 @@ import org.jspecify.annotations.Nullable;
  * Result of calling one webhook.
  *
  * @param isConcerned whether its {@code matchConditions} matched
- * @param refusal null when the request is allowed
+ * @param rejection null when the request is allowed
  * @param patch null when the object is unchanged
  * @param notes audit annotations
  */
 record WebhookResult(
         boolean isConcerned,
-        @Nullable ApiException refusal,
+        @Nullable ApiException rejection,
         @Nullable JsonPatch patch,
         List<String> warnings,
         Map<String, String> notes) {
     static final WebhookResult NOT_CONCERNED = new WebhookResult(false, null, null, List.of(), Map.of());
 
-    private static final int MOST_WARNING_CHARS = 256;
+    private static final int MAX_WARNING_CHARS = 256;
 
-    static WebhookResult refused(ApiException refusal) {
-        return new WebhookResult(true, refusal, null, List.of(), Map.of());
+    static WebhookResult rejected(ApiException rejection) {
+        return new WebhookResult(true, rejection, null, List.of(), Map.of());
     }
 
     /** The call failed, and the failurePolicy is Ignore. */
@@ -41,14 +41,14 @@ record WebhookResult(
         answer.auditAnnotations().forEach((key, value) -> notes.put(webhook + "/" + key, value));
         return new WebhookResult(
                 true,
-                answer.isAllowed() ? null : answer.refusal(webhook),
+                answer.isAllowed() ? null : answer.rejection(webhook),
                 answer.patch(),
                 answer.warnings().stream().map(WebhookResult::shortened).toList(),
                 notes);
     }
 
     private static String shortened(String warning) {
-        return warning.length() > MOST_WARNING_CHARS ? warning.substring(0, MOST_WARNING_CHARS) : warning;
+        return warning.length() > MAX_WARNING_CHARS ? warning.substring(0, MAX_WARNING_CHARS) : warning;
     }
 
     /**
@@ -59,8 +59,8 @@ record WebhookResult(
     void conclude(AdmissionContext context) {
         notes.forEach(context::note);
         warnings.forEach(context::warn);
-        if (refusal != null) {
-            throw refusal;
+        if (rejection != null) {
+            throw rejection;
         }
     }
 }

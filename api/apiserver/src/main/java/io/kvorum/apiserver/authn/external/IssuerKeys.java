@@ -20,8 +20,8 @@ final class IssuerKeys implements AutoCloseable {
     /** Limits the fetches that tokens with unknown key IDs can cause. */
     private static final Duration LEAST_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final int MOST_WAITING = 100;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_WAITING = 100;
 
     /** Fetches the keys. */
     interface Source {
@@ -59,17 +59,17 @@ final class IssuerKeys implements AutoCloseable {
 
     /** Refetches the keys. Returns the previous ones after a timeout, or if too many callers are waiting. */
     synchronized Optional<JsonWebKeys> renewed() {
-        if (waiting >= MOST_WAITING) {
+        if (waiting >= MAX_WAITING) {
             return known();
         }
         // the initial fetch counts even if it has already started
         long wanted = keys == null ? ended + 1 : begun + 1;
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         isAsked = isAsked || wanted > begun;
         notifyAll();
         waiting++;
         try {
-            for (long left = PATIENCE.toMillis(); ended < wanted && left > 0; left = millisUntil(deadline)) {
+            for (long left = TIMEOUT.toMillis(); ended < wanted && left > 0; left = millisUntil(deadline)) {
                 wait(left);
             }
         } catch (InterruptedException e) {

@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A JSON client for short requests to one external server. Thread-safe. */
 final class JsonCalls implements AutoCloseable {
     private static final Duration CONNECT_DEADLINE = Duration.ofSeconds(5);
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     private static final int SHOWN_CHARS = 200;
 
     private final HttpClient http;
@@ -56,7 +56,7 @@ final class JsonCalls implements AutoCloseable {
         HttpRequest request = builder.header("Accept", "application/json").build();
         // The client's own timeout covers only the response headers.
         CompletableFuture<HttpResponse<byte[]>> call =
-                http.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_BYTES));
+                http.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES));
         try {
             HttpResponse<byte[]> answer = call.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.statusCode() / 100 != 2) {

@@ -105,18 +105,18 @@ final class OidcAuthenticator implements TokenAuthenticator {
             return new TokenResult.Known(issuer.users().caller(token.claims()), List.of());
         } catch (TokenRejected e) {
             log(e);
-            return new TokenResult.Refused(String.valueOf(e.getMessage()));
+            return new TokenResult.Rejected(String.valueOf(e.getMessage()));
         }
     }
 
     /** Rate-limited: helps to set up an issuer, but repeated invalid tokens cannot fill the disk. */
-    private void log(TokenRejected refusal) {
+    private void log(TokenRejected rejection) {
         long now = System.nanoTime();
         long before = lastLogged.get();
         boolean isDue = now - before > LOG_PAUSE.toNanos() && lastLogged.compareAndSet(before, now);
         log.atLevel(isDue ? Level.INFO : Level.DEBUG)
                 .addKeyValue("issuer", issuer.url())
-                .addKeyValue("reason", refusal.getMessage())
+                .addKeyValue("reason", rejection.getMessage())
                 .log("oidc token rejected");
     }
 

@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class TokenWebhook implements TokenAuthenticator {
     private static final Logger log = LoggerFactory.getLogger(TokenWebhook.class);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
-    private static final int MOST_CALLS = 32;
+    private static final int MAX_CALLS = 32;
 
     /**
      * Settings of the webhook.
@@ -41,7 +41,7 @@ final class TokenWebhook implements TokenAuthenticator {
     private final Settings settings;
     private final InstantSource clock;
     private final JsonCalls calls;
-    private final Semaphore places = new Semaphore(MOST_CALLS);
+    private final Semaphore places = new Semaphore(MAX_CALLS);
     /** Keyed by digest, so that tokens are not retained. */
     private final ExpiringCache<String, TokenResult> answers;
 
@@ -65,10 +65,10 @@ final class TokenWebhook implements TokenAuthenticator {
             return Optional.of(answer);
         } catch (IOException e) {
             log.atWarn().addKeyValue("reason", e.getMessage()).log("failed to call the token webhook");
-            return Optional.of(new TokenResult.Refused(String.valueOf(e.getMessage())));
+            return Optional.of(new TokenResult.Rejected(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of(new TokenResult.Refused("the token webhook timed out"));
+            return Optional.of(new TokenResult.Rejected("the token webhook timed out"));
         }
     }
 
@@ -85,7 +85,7 @@ final class TokenWebhook implements TokenAuthenticator {
         ArrayNode wanted = spec.putArray("audiences");
         audiences.forEach(wanted::add);
         if (!places.tryAcquire(DEADLINE.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new IOException("the token webhook has %d pending requests".formatted(MOST_CALLS));
+            throw new IOException("the token webhook has %d pending requests".formatted(MAX_CALLS));
         }
         try {
             WebhookKubeconfig address = settings.address();
@@ -100,14 +100,14 @@ final class TokenWebhook implements TokenAuthenticator {
         JsonNode user = Tree.at(status, "user");
         if (!Tree.flag(status, "authenticated") || Tree.text(user, "username").isEmpty()) {
             String error = Tree.text(status, "error");
-            return new TokenResult.Refused(error.isEmpty() ? "the token webhook rejected the token" : error);
+            return new TokenResult.Rejected(error.isEmpty() ? "the token webhook rejected the token" : error);
         }
         Map<String, List<String>> extra = new TreeMap<>();
         Tree.at(user, "extra").properties().forEach(each -> extra.put(each.getKey(), Tree.texts(each.getValue())));
         List<String> named = Tree.texts(status, "audiences");
         List<String> granted = named.stream().filter(audiences::contains).toList();
         return granted.isEmpty() && !named.isEmpty()
-                ? new TokenResult.Refused("the token is for %s, not for %s".formatted(named, audiences))
+                ? new TokenResult.Rejected("the token is for %s, not for %s".formatted(named, audiences))
                 : new TokenResult.Known(
                         new Caller(
                                 Tree.text(user, "username"), Tree.text(user, "uid"), Tree.texts(user, "groups"), extra),

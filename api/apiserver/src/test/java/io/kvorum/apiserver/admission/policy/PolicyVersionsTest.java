@@ -144,7 +144,7 @@ class PolicyVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"Fail,true", "Ignore,false"})
-    void conversionFailureIsAPolicyFailure(String failurePolicy, boolean isRefused) {
+    void conversionFailureIsAPolicyFailure(String failurePolicy, boolean isRejected) {
         ServedKinds kinds = new ServedKinds(KINDS.now());
         kinds.serve(new Definition(FakeClusterObjects.json("""
                         {'metadata':{'name':'doors.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
@@ -173,9 +173,9 @@ class PolicyVersionsTest {
                 new DynamicAdmissionMetrics(new PrometheusRegistry()))) {
             ofDoors.start();
 
-            Throwable refusal = catchThrowable(() -> ofDoors.plugins().forEach(each -> each.check(request)));
+            Throwable rejection = catchThrowable(() -> ofDoors.plugins().forEach(each -> each.check(request)));
 
-            assertThat(refusal != null).isEqualTo(isRefused);
+            assertThat(rejection != null).isEqualTo(isRejected);
         }
     }
 }

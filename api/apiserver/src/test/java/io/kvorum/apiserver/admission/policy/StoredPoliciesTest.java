@@ -73,7 +73,7 @@ class StoredPoliciesTest {
                 "~~|,'matchResources':{'objectSelector':SELECTOR}|'p' with binding 'b' denied request: failed to configure binding: objectSelector",
                 "~~|,'paramRef':{'selector':SELECTOR}|'p' with binding 'b' denied request: failed to configure binding: paramRef.selector"
             })
-    void aSelectorThatCannotBeReadIsAMisconfiguration(String ofPolicy, String ofBinding, String refusal) {
+    void aSelectorThatCannotBeReadIsAMisconfiguration(String ofPolicy, String ofBinding, String rejection) {
         String constraints = ofPolicy.replace("SELECTOR", UNREADABLE);
         objects.put(KnownResources.VALIDATING_POLICIES, POLICY.formatted("Fail", constraints));
         objects.put(
@@ -81,7 +81,7 @@ class StoredPoliciesTest {
                 BINDING.replace("MORE", ofBinding).replace("SELECTOR", UNREADABLE));
         try (var policies = policies()) {
             assertThatThrownBy(() -> policies.plugins().forEach(each -> each.check(request())))
-                    .hasMessage("configmaps \"m\" is forbidden: ValidatingAdmissionPolicy " + refusal
+                    .hasMessage("configmaps \"m\" is forbidden: ValidatingAdmissionPolicy " + rejection
                             + ": \"Is\" is not a valid label selector operator");
 
             objects.put(KnownResources.VALIDATING_POLICIES, POLICY.formatted("Ignore", constraints));
@@ -92,7 +92,7 @@ class StoredPoliciesTest {
 
     @ParameterizedTest
     @CsvSource({"Deny,true,0", "Warn,false,1", "Audit,false,0"})
-    void aPolicyThatDoesNotCompileObeysItsBinding(String action, boolean isRefused, int warnings) {
+    void aPolicyThatDoesNotCompileObeysItsBinding(String action, boolean isRejected, int warnings) {
         String broken = POLICY.replace("{'expression':'true'}", "{'expression':'none.a == 1'}");
         objects.put(KnownResources.VALIDATING_POLICIES, broken.formatted("Fail", ""));
         objects.put(
@@ -101,9 +101,9 @@ class StoredPoliciesTest {
         try (var policies = policies()) {
             AdmissionRequest request = request();
 
-            Throwable refusal = catchThrowable(() -> policies.plugins().forEach(each -> each.check(request)));
+            Throwable rejection = catchThrowable(() -> policies.plugins().forEach(each -> each.check(request)));
 
-            assertThat(refusal != null).isEqualTo(isRefused);
+            assertThat(rejection != null).isEqualTo(isRejected);
             assertThat(request.context().warnings()).hasSize(warnings);
             assertThat(request.context().auditNotes()).hasSize(action.equals("Audit") ? 1 : 0);
 

@@ -43,9 +43,9 @@ public final class FakeOidcProvider implements AutoCloseable {
     private volatile KeyPair key;
     private volatile String keyId;
 
-    public FakeOidcProvider(Path folder) throws Exception {
-        authority = CertificateAuthority.openOrCreate(folder, "issuer-ca", "issuer-ca", InstantSource.system());
-        authorities = Files.writeString(folder.resolve("issuer-authorities.pem"), Pem.encode(authority.chain()));
+    public FakeOidcProvider(Path directory) throws Exception {
+        authority = CertificateAuthority.openOrCreate(directory, "issuer-ca", "issuer-ca", InstantSource.system());
+        authorities = Files.writeString(directory.resolve("issuer-authorities.pem"), Pem.encode(authority.chain()));
         changeKey();
         server = start(0);
         port = server.addresses().getFirst().getPort();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class OidcAuthenticatorTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @AutoClose
     private static FakeOidcProvider issuer;
@@ -38,7 +38,7 @@ class OidcAuthenticatorTest {
 
     @BeforeAll
     static void start() throws Exception {
-        issuer = new FakeOidcProvider(folder);
+        issuer = new FakeOidcProvider(directory);
     }
 
     @AfterEach
@@ -80,7 +80,7 @@ class OidcAuthenticatorTest {
 
     private static Path file(FakeOidcProvider named, String mappingsAndRules) throws Exception {
         return Files.writeString(
-                Files.createTempFile(folder, "authentication", ".yaml"),
+                Files.createTempFile(directory, "authentication", ".yaml"),
                 """
                 apiVersion: apiserver.config.k8s.io/v1
                 kind: AuthenticationConfiguration
@@ -100,10 +100,10 @@ class OidcAuthenticatorTest {
         return ((TokenResult.Known) answer.orElseThrow()).caller();
     }
 
-    private static String refusal(TokenAuthenticator tokens, String token) {
+    private static String rejection(TokenAuthenticator tokens, String token) {
         Optional<TokenResult> answer = tokens.check(token, List.of("api"));
-        assertThat(answer).get().isInstanceOf(TokenResult.Refused.class);
-        return ((TokenResult.Refused) answer.orElseThrow()).reason();
+        assertThat(answer).get().isInstanceOf(TokenResult.Rejected.class);
+        return ((TokenResult.Rejected) answer.orElseThrow()).reason();
     }
 
     @Test
@@ -127,21 +127,21 @@ class OidcAuthenticatorTest {
     @Test
     void foreignOrExpiredTokensAreRejectedWithUpstreamsMessages() throws Exception {
         TokenAuthenticator tokens = byFlags("oidc-required-claim", "hd=example.com\nlevel=high");
-        assertThat(refusal(tokens, issuer.token("other", Instant.now().plusSeconds(60), "'sub':'jane'")))
+        assertThat(rejection(tokens, issuer.token("other", Instant.now().plusSeconds(60), "'sub':'jane'")))
                 .contains("oidc: verify token: oidc: expected audience");
-        assertThat(refusal(tokens, issuer.token("kube", Instant.now().minusSeconds(1), "'sub':'jane'")))
+        assertThat(rejection(tokens, issuer.token("kube", Instant.now().minusSeconds(1), "'sub':'jane'")))
                 .contains("oidc: verify token: oidc: token is expired");
-        assertThat(refusal(tokens, issuer.token("")))
+        assertThat(rejection(tokens, issuer.token("")))
                 .isEqualTo("oidc: parse username claims \"sub\": claim not present");
-        assertThat(refusal(tokens, issuer.token("'sub':'jane','hd':'example.com'")))
+        assertThat(rejection(tokens, issuer.token("'sub':'jane','hd':'example.com'")))
                 .isEqualTo("oidc: required claim level not present in ID token");
-        assertThat(refusal(tokens, issuer.token("'sub':'jane','hd':'example.com','level':'low'")))
+        assertThat(rejection(tokens, issuer.token("'sub':'jane','hd':'example.com','level':'low'")))
                 .contains("oidc: required claim level value does not match");
-        assertThat(refusal(
+        assertThat(rejection(
                         byFlags("oidc-username-claim", "email"),
                         issuer.token("'email':'jane@example.com','email_verified':false")))
                 .isEqualTo("oidc: email not verified");
-        assertThat(refusal(byFlags("oidc-signing-algs", "ES256,PS256"), issuer.token("'sub':'jane'")))
+        assertThat(rejection(byFlags("oidc-signing-algs", "ES256,PS256"), issuer.token("'sub':'jane'")))
                 .contains("unsupported algorithm");
     }
 
@@ -163,7 +163,7 @@ class OidcAuthenticatorTest {
         assertThat(issuer.fetched).hasValue(fetched);
         issuer.changeKey();
         known(tokens, issuer.token("'sub':'jane'"));
-        assertThat(refusal(tokens, old)).contains("failed to verify id token signature");
+        assertThat(rejection(tokens, old)).contains("failed to verify id token signature");
     }
 
     @Test
@@ -189,7 +189,7 @@ class OidcAuthenticatorTest {
     void unavailableIssuerDelaysNoRequestAndIsTrustedAfterRecovery() throws Exception {
         String token;
         TokenAuthenticator tokens;
-        try (var other = new FakeOidcProvider(Files.createDirectory(folder.resolve("down")))) {
+        try (var other = new FakeOidcProvider(Files.createDirectory(directory.resolve("down")))) {
             token = other.token("'sub':'jane'");
             other.stop();
             long start = System.nanoTime();
@@ -199,7 +199,7 @@ class OidcAuthenticatorTest {
                     "oidc-ca-file",
                     other.authorities().toString());
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
-            assertThat(refusal(tokens, token)).contains("is not initialized");
+            assertThat(rejection(tokens, token)).contains("is not initialized");
             other.restart();
             known(tokens, token);
         }
@@ -229,11 +229,11 @@ class OidcAuthenticatorTest {
         assertThat(known(tokens, issuer.token(who.formatted(now, "jane", "t1"))))
                 .isEqualTo(new Caller(
                         "jane:external", "17", List.of("dev", "ops"), Map.of("example.com/shop/id", List.of("t1"))));
-        assertThat(refusal(tokens, issuer.token(who.formatted(now, "system:admin", "t1"))))
+        assertThat(rejection(tokens, issuer.token(who.formatted(now, "system:admin", "t1"))))
                 .contains("no system users");
-        assertThat(refusal(tokens, issuer.token(who.formatted(now - 100_000, "jane", "t1"))))
+        assertThat(rejection(tokens, issuer.token(who.formatted(now - 100_000, "jane", "t1"))))
                 .contains("tokens may live for a day");
-        assertThat(refusal(tokens, issuer.token("'iat':%d,'sub':'17'".formatted(now))))
+        assertThat(rejection(tokens, issuer.token("'iat':%d,'sub':'17'".formatted(now))))
                 .contains("no such key: username");
     }
 
@@ -262,7 +262,7 @@ class OidcAuthenticatorTest {
 
     @Test
     void reloadDuringIssuerOutageKeepsItsKeys() throws Exception {
-        try (var other = new FakeOidcProvider(Files.createDirectory(folder.resolve("cut-off")))) {
+        try (var other = new FakeOidcProvider(Files.createDirectory(directory.resolve("cut-off")))) {
             Path file = file(other, "claimMappings: {username: {claim: sub, prefix: 'a:'}}");
             TokenAuthenticator tokens = ConfigFileAuthenticator.follow(
                     file, AuthenticationFile.read(file).issuers(), InstantSource.system(), Duration.ofMillis(20));

@@ -37,9 +37,9 @@ public record EventRules(String referenceField, String messageField, String cont
         }
     }
 
-    private static void limit(Field field, int mostBytes) {
-        if (field.text().getBytes(StandardCharsets.UTF_8).length > mostBytes) {
-            field.problems().invalid(field.place(), "", "can have at most " + mostBytes + " characters");
+    private static void limit(Field field, int maxBytes) {
+        if (field.text().getBytes(StandardCharsets.UTF_8).length > maxBytes) {
+            field.problems().invalid(field.place(), "", "can have at most " + maxBytes + " characters");
         }
     }
 }

@@ -11,12 +11,12 @@ import tools.jackson.databind.JsonNode;
 
 /** Estimates the cost of a schema's CEL rules for one object, and reports costs above upstream's limits. Not thread-safe. */
 final class RuleCosts {
-    private static final double MOST_OF_RULE = 10_000_000;
-    private static final double MOST_OF_SCHEMA = 100_000_000;
+    private static final double MAX_OF_RULE = 10_000_000;
+    private static final double MAX_OF_SCHEMA = 100_000_000;
     /** The maximum number of rules that are named as contributors when a schema exceeds its budget. */
-    private static final int MOST_NAMED = 4;
+    private static final int MAX_NAMED = 4;
 
-    private static final double LEAST_NAMED = MOST_OF_SCHEMA / 100;
+    private static final double LEAST_NAMED = MAX_OF_SCHEMA / 100;
 
     private record Contribution(ValidationPath at, double cost) {}
 
@@ -38,14 +38,14 @@ final class RuleCosts {
      */
     void add(ValidationRule rule, JsonNode schema, double copies, ValidationPath at) {
         ValidationRule.Costs costs = rule.highestCosts(schema);
-        double cost = costs.ofTest() * (Double.isInfinite(copies) ? SchemaSizes.mostInRequest(schema) : copies);
-        if (cost > MOST_OF_RULE) {
-            problems.forbidden(at.field("rule"), complaint("estimated rule cost", cost / MOST_OF_RULE));
+        double cost = costs.ofTest() * (Double.isInfinite(copies) ? SchemaSizes.maxInRequest(schema) : copies);
+        if (cost > MAX_OF_RULE) {
+            problems.forbidden(at.field("rule"), complaint("estimated rule cost", cost / MAX_OF_RULE));
         }
-        if (costs.ofMessage() > MOST_OF_RULE) {
+        if (costs.ofMessage() > MAX_OF_RULE) {
             problems.forbidden(
                     at.field("messageExpression"),
-                    complaint("estimated messageExpression cost", costs.ofMessage() / MOST_OF_RULE));
+                    complaint("estimated messageExpression cost", costs.ofMessage() / MAX_OF_RULE));
         }
         total += cost + costs.ofMessage();
         if (costs.ofMessage() >= LEAST_NAMED) {
@@ -58,10 +58,10 @@ final class RuleCosts {
 
     /** Reports an error if the total cost of all rules exceeds the budget. */
     void reportTotal(ValidationPath schema) {
-        if (total > MOST_OF_SCHEMA) {
+        if (total > MAX_OF_SCHEMA) {
             expensive.stream()
                     .sorted(Comparator.comparingDouble(Contribution::cost).reversed())
-                    .limit(MOST_NAMED)
+                    .limit(MAX_NAMED)
                     .forEach(
                             each -> problems.forbidden(
                                     each.at(),
@@ -70,7 +70,7 @@ final class RuleCosts {
                     schema,
                     complaint(
                             "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema",
-                            total / MOST_OF_SCHEMA));
+                            total / MAX_OF_SCHEMA));
         }
     }
 

@@ -38,7 +38,7 @@ public final class RuleDefinitions {
         static final Surroundings NONE = new Surroundings(null, 1);
 
         Surroundings within(JsonNode structure) {
-            double parts = SchemaSizes.mostParts(structure);
+            double parts = SchemaSizes.maxParts(structure);
             return new Surroundings(list, parts == 0 ? 0 : copies * parts);
         }
 

@@ -27,7 +27,7 @@ final class ValidationRule {
     private final ObjectNode rule;
     private final SelfType self;
     private volatile @Nullable Compiled compiled;
-    private volatile @Nullable CompilationFailed refused;
+    private volatile @Nullable CompilationFailed rejected;
 
     ValidationRule(ObjectNode rule, SelfType self) {
         this.rule = rule;
@@ -40,7 +40,7 @@ final class ValidationRule {
 
     /** Returns the compiled rule or throws its error. Either result is cached. */
     private Compiled compiled() throws CompilationFailed {
-        CompilationFailed failure = refused;
+        CompilationFailed failure = rejected;
         if (failure != null) {
             throw failure;
         }
@@ -50,7 +50,7 @@ final class ValidationRule {
                 known = compileRule();
                 compiled = known;
             } catch (CompilationFailed e) {
-                refused = e;
+                rejected = e;
                 throw e;
             }
         }

@@ -53,7 +53,7 @@ public final class RemoveCommand extends Subcommand {
 
     private void remove(String id) {
         etcdNamed(id).ifPresent(etcd -> {
-            throw etcd.refusal("removed");
+            throw etcd.rejection("removed");
         });
         ContainerStatus status = session.runtime().containerStatus(id).orElseThrow(() -> noSuch("container", id));
         if (status.getState() == ContainerState.CONTAINER_RUNNING) {
@@ -68,12 +68,12 @@ public final class RemoveCommand extends Subcommand {
     }
 
     private static void removeLogs(Path log) {
-        Path folder = log.getParent();
+        Path directory = log.getParent();
         Path name = log.getFileName();
-        if (folder == null || name == null || !Files.isDirectory(folder)) {
+        if (directory == null || name == null || !Files.isDirectory(directory)) {
             return;
         }
-        try (DirectoryStream<Path> logs = Files.newDirectoryStream(folder, name + "*")) {
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, name + "*")) {
             for (Path each : logs) {
                 Files.delete(each);
             }

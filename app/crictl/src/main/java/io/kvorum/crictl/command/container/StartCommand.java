@@ -18,7 +18,7 @@ public final class StartCommand extends Subcommand {
     public void act() throws InterruptedException {
         forEach(ids(), id -> {
             etcdNamed(id).ifPresent(etcd -> {
-                throw etcd.refusal("started");
+                throw etcd.rejection("started");
             });
             session.runtime().startContainer(id);
             session.out().println(id);

@@ -41,7 +41,7 @@ public final class StopCommand extends Subcommand {
         }
         forEach(ids, id -> {
             etcdNamed(id).ifPresent(etcd -> {
-                throw etcd.refusal("stopped");
+                throw etcd.rejection("stopped");
             });
             session.runtime().stopContainer(id, Duration.ofSeconds(timeoutSeconds));
             session.out().println(id);

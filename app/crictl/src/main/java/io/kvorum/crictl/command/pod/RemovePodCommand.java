@@ -42,7 +42,7 @@ public final class RemovePodCommand extends Subcommand {
 
     private void remove(String id) {
         etcdPodNamed(id).ifPresent(etcd -> {
-            throw etcd.refusal("removed");
+            throw etcd.rejection("removed");
         });
         PodSandboxStatus status = session.runtime().podSandboxStatus(id).orElseThrow(() -> noSuch("pod", id));
         if (status.getState() == PodSandboxState.SANDBOX_READY) {

@@ -15,7 +15,7 @@ public final class StopPodCommand extends Subcommand {
     public void act() throws InterruptedException {
         forEach(ids(), id -> {
             etcdPodNamed(id).ifPresent(etcd -> {
-                throw etcd.refusal("stopped");
+                throw etcd.rejection("stopped");
             });
             session.runtime().stopPodSandbox(id);
             session.out().println("Stopped sandbox " + id);

@@ -69,13 +69,13 @@ public final class CheckPerfCommand extends Subcommand {
     public void act() throws InterruptedException {
         PerformanceLoad wanted = PerformanceLoad.of(load);
         KeyRangeArguments span = KeyRangeArguments.prefix(ByteString.copyFromUtf8(prefix));
-        refuseUsedPrefix(span);
+        rejectUsedPrefix(span);
         Delays delays = write(wanted);
         cleanUp(span);
         judge(wanted, delays);
     }
 
-    private void refuseUsedPrefix(KeyRangeArguments span) {
+    private void rejectUsedPrefix(KeyRangeArguments span) {
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(span.key())
                 .setRangeEnd(span.end())

@@ -34,13 +34,13 @@ public final class ContainerMounts {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\(([^)]{0,1000})\\)");
 
     private final PodVolumes volumes;
-    private final Path podFolder;
+    private final Path podDirectory;
     private final BooleanSupplier recursiveReadOnly;
 
     /** @param recursiveReadOnly true if the runtime supports recursive read-only mounts; evaluated on demand */
-    public ContainerMounts(PodVolumes volumes, Path podFolder, BooleanSupplier recursiveReadOnly) {
+    public ContainerMounts(PodVolumes volumes, Path podDirectory, BooleanSupplier recursiveReadOnly) {
         this.volumes = volumes;
-        this.podFolder = podFolder;
+        this.podDirectory = podDirectory;
         this.recursiveReadOnly = recursiveReadOnly;
     }
 
@@ -84,7 +84,7 @@ public final class ContainerMounts {
                     .build());
         }
         if (wanted.stream().noneMatch(mount -> mount.getMountPath().equals("/etc/hosts"))) {
-            mounts.add(file("/etc/hosts", podFolder.resolve("etc-hosts")));
+            mounts.add(file("/etc/hosts", podDirectory.resolve("etc-hosts")));
         }
         mounts.add(file(new ContainerSpec(pod, container).messagePath(), messageFile(container, attempt)));
         return mounts;
@@ -107,7 +107,7 @@ public final class ContainerMounts {
     }
 
     private String part(PreparedVolume volume, VolumeMount mount, String subPath, Container container, Path part) {
-        Path target = podFolder.resolve(part);
+        Path target = podDirectory.resolve(part);
         try {
             volumes.mountPart(
                     volume, subPath, target, propagation(mount) == MountPropagation.PROPAGATION_BIDIRECTIONAL);
@@ -168,7 +168,8 @@ public final class ContainerMounts {
 
     /** World-writable, because the container may run as any user. */
     private Path messageFile(Container container, int attempt) {
-        Path file = podFolder.resolve("containers").resolve(container.getName()).resolve(attempt + ".message");
+        Path file =
+                podDirectory.resolve("containers").resolve(container.getName()).resolve(attempt + ".message");
         try {
             Files.createDirectories(file.getParent());
             if (!Files.exists(file)) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** The contents of a pod's resolv.conf. Pure, except for {@link #ofMachine}. */
 public record DnsSettings(List<String> servers, List<String> searches, List<String> options) {
-    private static final int MOST_SERVERS = 3;
+    private static final int MAX_SERVERS = 3;
 
     public static DnsSettings of(Pod pod, KubeletConfig.Network network, DnsSettings machine) {
         boolean hostNetwork = Boolean.TRUE.equals(pod.getSpec().getHostNetwork());
@@ -86,16 +86,16 @@ public record DnsSettings(List<String> servers, List<String> searches, List<Stri
 
     /** The warning for name servers that the resolver cannot use. */
     public Optional<String> omission() {
-        return servers.size() <= MOST_SERVERS
+        return servers.size() <= MAX_SERVERS
                 ? Optional.empty()
                 : Optional.of(
                         "Nameserver limits were exceeded, some nameservers have been omitted, the applied nameserver line is: "
-                                + String.join(" ", servers.subList(0, MOST_SERVERS)));
+                                + String.join(" ", servers.subList(0, MAX_SERVERS)));
     }
 
     DNSConfig toCri() {
         return DNSConfig.newBuilder()
-                .addAllServers(servers.stream().limit(MOST_SERVERS).toList())
+                .addAllServers(servers.stream().limit(MAX_SERVERS).toList())
                 .addAllSearches(searches)
                 .addAllOptions(options)
                 .build();

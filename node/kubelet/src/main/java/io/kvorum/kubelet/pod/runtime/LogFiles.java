@@ -18,11 +18,11 @@ public final class LogFiles {
 
     /** The rotated files, newest first. */
     public static List<Path> rotated(Path log) throws IOException {
-        Path folder = log.getParent();
-        if (folder == null || !Files.isDirectory(folder)) {
+        Path directory = log.getParent();
+        if (directory == null || !Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(log.getFileName() + "."))
                     .sorted(Comparator.reverseOrder())
                     .toList();

@@ -11,27 +11,27 @@ import java.nio.file.StandardOpenOption;
 
 /** Reads the tail of a container's log, without the CRI prefixes. Stateless. */
 final class LogLines {
-    private static final int MOST_LINES = 80;
+    private static final int MAX_LINES = 80;
     /** Allows for the line prefixes and a truncated first line; the runtime splits lines at 16 KiB. */
     private static final int MARGIN_BYTES = 32 << 10;
 
     private LogLines() {}
 
     /** The last lines, at most this many bytes; empty if there is no log. */
-    static String tail(Path log, int mostBytes) {
+    static String tail(Path log, int maxBytes) {
         try (SeekableByteChannel file = Files.newByteChannel(log, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-            long from = Math.max(0, file.size() - mostBytes - MARGIN_BYTES);
+            long from = Math.max(0, file.size() - maxBytes - MARGIN_BYTES);
             byte[] bytes = Channels.newInputStream(file.position(from)).readNBytes((int) (file.size() - from));
             String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n");
             StringBuilder text = new StringBuilder();
-            for (int i = Math.max(from > 0 ? 1 : 0, lines.length - MOST_LINES); i < lines.length; i++) {
+            for (int i = Math.max(from > 0 ? 1 : 0, lines.length - MAX_LINES); i < lines.length; i++) {
                 String[] parts = lines[i].split(" ", 4);
                 text.append(parts.length == 4 ? parts[3] : "");
                 boolean isPartial = parts.length > 2 && parts[2].equals("P");
                 text.append(isPartial ? "" : "\n");
             }
             byte[] all = text.toString().getBytes(StandardCharsets.UTF_8);
-            int length = Math.min(all.length, mostBytes);
+            int length = Math.min(all.length, maxBytes);
             return new String(all, all.length - length, length, StandardCharsets.UTF_8);
         } catch (IOException notThere) {
             return "";

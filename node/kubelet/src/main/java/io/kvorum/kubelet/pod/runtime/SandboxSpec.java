@@ -50,7 +50,7 @@ public final class SandboxSpec {
                         .setUid(ref.uid())
                         .setAttempt(attempt))
                 .setHostname(kernelHostname(clusterDomain))
-                .setLogDirectory(logFolder(paths).toString())
+                .setLogDirectory(logDirectory(paths).toString())
                 .setDnsConfig(dns.toCri())
                 .putAnnotations("kubernetes.io/config.source", "api")
                 .setLinux(linux());
@@ -68,7 +68,7 @@ public final class SandboxSpec {
         return config.build();
     }
 
-    public Path logFolder(NodePaths paths) {
+    public Path logDirectory(NodePaths paths) {
         return paths.podLogs().resolve(ref.fullName());
     }
 

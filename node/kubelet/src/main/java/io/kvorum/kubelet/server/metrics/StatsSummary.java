@@ -180,9 +180,9 @@ public final class StatsSummary {
         put(target, "txErrors", readings.values().get("container_network_transmit_errors_total"));
     }
 
-    private void fileSystem(ObjectNode target, Path folder, Instant now) {
-        long capacity = machine.diskBytes(folder);
-        long available = machine.diskAvailableBytes(folder);
+    private void fileSystem(ObjectNode target, Path directory, Instant now) {
+        long capacity = machine.diskBytes(directory);
+        long available = machine.diskAvailableBytes(directory);
         target.put("time", now.toString())
                 .put("availableBytes", available)
                 .put("capacityBytes", capacity)

@@ -24,7 +24,7 @@ public final class VolumeMetrics {
     /** An unresponsive file server delays a scrape by this long and hides only its own volumes. */
     private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-    private final Supplier<SortedMap<ObjectKey, Path>> folders;
+    private final Supplier<SortedMap<ObjectKey, Path>> directories;
     private final Function<Path, Optional<VolumeStatistics>> drivers;
     private final Function<Path, String> stat;
     private final Duration deadline;
@@ -34,17 +34,17 @@ public final class VolumeMetrics {
 
     /** @param drivers returns the statistics of CSI volumes; empty for others */
     public VolumeMetrics(
-            Supplier<SortedMap<ObjectKey, Path>> folders, Function<Path, Optional<VolumeStatistics>> drivers) {
-        this(folders, drivers, VolumeMetrics::stat, DEADLINE);
+            Supplier<SortedMap<ObjectKey, Path>> directories, Function<Path, Optional<VolumeStatistics>> drivers) {
+        this(directories, drivers, VolumeMetrics::stat, DEADLINE);
     }
 
     /** @param stat returns the statistics of a directory's file system, if available; may block forever */
     VolumeMetrics(
-            Supplier<SortedMap<ObjectKey, Path>> folders,
+            Supplier<SortedMap<ObjectKey, Path>> directories,
             Function<Path, Optional<VolumeStatistics>> drivers,
             Function<Path, String> stat,
             Duration deadline) {
-        this.folders = folders;
+        this.directories = directories;
         this.drivers = drivers;
         this.stat = stat;
         this.deadline = deadline;
@@ -57,31 +57,32 @@ public final class VolumeMetrics {
     /** By claim, without those that time out. */
     SortedMap<ObjectKey, VolumeStatistics> measure() {
         SortedMap<ObjectKey, CompletableFuture<Optional<VolumeStatistics>>> answers = new TreeMap<>();
-        folders.get().forEach((claim, folder) -> answers.put(claim, ask(folder)));
+        directories.get().forEach((claim, directory) -> answers.put(claim, ask(directory)));
         SortedMap<ObjectKey, VolumeStatistics> known = new TreeMap<>();
         answers.forEach((claim, answer) -> answer.join().ifPresent(statistics -> known.put(claim, statistics)));
         return known;
     }
 
-    private CompletableFuture<Optional<VolumeStatistics>> ask(Path folder) {
+    private CompletableFuture<Optional<VolumeStatistics>> ask(Path directory) {
         return questions
                 .computeIfAbsent(
-                        folder, _ -> CompletableFuture.supplyAsync(() -> answer(folder), Thread::startVirtualThread))
+                        directory,
+                        _ -> CompletableFuture.supplyAsync(() -> answer(directory), Thread::startVirtualThread))
                 .copy()
                 .completeOnTimeout(Optional.empty(), deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Optional<VolumeStatistics> answer(Path folder) {
+    private Optional<VolumeStatistics> answer(Path directory) {
         try {
-            return drivers.apply(folder).or(() -> parse(stat.apply(folder)));
+            return drivers.apply(directory).or(() -> parse(stat.apply(directory)));
         } finally {
-            questions.remove(folder);
+            questions.remove(directory);
         }
     }
 
-    private static String stat(Path folder) {
+    private static String stat(Path directory) {
         try {
-            return Command.of(DEADLINE, "stat", "-f", "-c", "%S %b %f %a %c %d", folder.toString())
+            return Command.of(DEADLINE, "stat", "-f", "-c", "%S %b %f %a %c %d", directory.toString())
                     .runOrThrow();
         } catch (CommandFailed unknown) {
             unknown.awaitEnd(); // Otherwise each scrape would leave another hung process.

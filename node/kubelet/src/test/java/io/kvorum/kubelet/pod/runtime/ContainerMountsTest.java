@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ContainerMountsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private boolean runtimeIsNew;
 
@@ -44,13 +44,13 @@ class ContainerMountsTest {
 
     @Test
     void aReadOnlyVolumeIsMountedSoThoughTheMountIsNot() {
-        assertThat(mount(container(null), new PreparedVolume(folder, true)).getReadonly())
+        assertThat(mount(container(null), new PreparedVolume(directory, true)).getReadonly())
                 .isTrue();
     }
 
     @Test
     void aRecursiveReadOnlyMountIsRejectedIfTheRuntimeLacksSupport() {
-        PreparedVolume volume = new PreparedVolume(folder, false);
+        PreparedVolume volume = new PreparedVolume(directory, false);
         assertThatThrownBy(() -> mount(container("Enabled"), volume))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("recursiveReadOnly");
@@ -63,7 +63,7 @@ class ContainerMountsTest {
 
     @Test
     void aContainerDoesNotRestartWithoutItsVolumeDirectory() {
-        Path gone = folder.resolve("usb/pvc-1");
+        Path gone = directory.resolve("usb/pvc-1");
 
         assertThatThrownBy(() -> mount(container(null), new PreparedVolume(gone, false)))
                 .isInstanceOf(SetupFailed.class)
@@ -78,7 +78,7 @@ class ContainerMountsTest {
                 .withContainers(container)
                 .endSpec()
                 .build();
-        NodePaths paths = new NodePaths(folder, folder, folder, folder, folder);
+        NodePaths paths = new NodePaths(directory, directory, directory, directory, directory);
         FakeClusterObjects objects = new FakeClusterObjects();
         FakeMounts mounts = new FakeMounts();
         CsiMounter ofDrivers = new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ZERO);
@@ -88,7 +88,7 @@ class ContainerMountsTest {
                 new PodVolumes.Sources(ofDrivers, new FakeImageVolumes(mounts)),
                 mounts,
                 InstantSource.system());
-        return new ContainerMounts(volumes, folder, () -> runtimeIsNew)
+        return new ContainerMounts(volumes, directory, () -> runtimeIsNew)
                 .of(pod, container, 0, new TreeMap<>(Map.of("settings", volume)), Map.of())
                 .getFirst();
     }

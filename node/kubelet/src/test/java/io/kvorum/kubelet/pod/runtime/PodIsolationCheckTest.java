@@ -28,11 +28,11 @@ class PodIsolationCheckTest {
         return new PodIsolationCheck(new SecurityModules(hasAppArmor, hasSeLinux), () -> keepsToGivenGroups);
     }
 
-    private void assertRefused(Pod pod, String reason, String message) {
+    private void assertRejected(Pod pod, String reason, String message) {
         assertThatThrownBy(() -> admission().check(pod))
                 .isInstanceOfSatisfying(
                         SetupFailed.class,
-                        refusal -> assertThat(refusal.reason()).isEqualTo(reason))
+                        rejection -> assertThat(rejection.reason()).isEqualTo(reason))
                 .hasMessageContaining(message);
     }
 
@@ -61,8 +61,8 @@ class PodIsolationCheckTest {
                 .setAnnotations(java.util.Map.of(
                         "container.apparmor.security.beta.kubernetes.io/prepare", "localhost/only-read"));
 
-        assertRefused(ofPod, "AppArmor", "AppArmor is not enabled on the host");
-        assertRefused(annotated, "AppArmor", "AppArmor is not enabled on the host");
+        assertRejected(ofPod, "AppArmor", "AppArmor is not enabled on the host");
+        assertRejected(annotated, "AppArmor", "AppArmor is not enabled on the host");
         assertAdmitted(withAppArmor("Unconfined"));
 
         hasAppArmor = true;
@@ -91,7 +91,7 @@ class PodIsolationCheckTest {
                 .endSecurityContext()
                 .endSpec()
                 .build();
-        assertRefused(strict, "SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict");
+        assertRejected(strict, "SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict");
 
         keepsToGivenGroups = true;
         assertAdmitted(strict);
@@ -99,7 +99,7 @@ class PodIsolationCheckTest {
 
     @Test
     void aPodForAnotherOperatingSystemIsRejected() {
-        assertRefused(
+        assertRejected(
                 pod(spec -> spec.setOs(new io.fabric8.kubernetes.api.model.PodOS("windows"))),
                 "PodOSNotSupported",
                 "node OS");

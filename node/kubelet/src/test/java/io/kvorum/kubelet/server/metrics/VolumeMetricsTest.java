@@ -20,14 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class VolumeMetricsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aClaimReportsItsFileSystemUsage() throws IOException {
         String labels = "{namespace=\"shop\",persistentvolumeclaim=\"till\"} ";
-        assertThat(text(Map.of(new ObjectKey("shop", "till"), folder)))
+        assertThat(text(Map.of(new ObjectKey("shop", "till"), directory)))
                 .contains("kubelet_volume_stats_capacity_bytes" + labels
-                        + Files.getFileStore(folder).getTotalSpace() + "\n")
+                        + Files.getFileStore(directory).getTotalSpace() + "\n")
                 .containsPattern("kubelet_volume_stats_available_bytes\\{.*} [1-9]")
                 .containsPattern("kubelet_volume_stats_used_bytes\\{.*} [1-9]")
                 .contains("kubelet_volume_stats_inodes" + labels)
@@ -38,19 +38,22 @@ class VolumeMetricsTest {
     @Test
     void aVolumeThatCannotBeReadHidesNoOther() {
         assertThat(text(Map.of(
-                        new ObjectKey("shop", "gone"), folder.resolve("gone"), new ObjectKey("shop", "till"), folder)))
+                        new ObjectKey("shop", "gone"),
+                        directory.resolve("gone"),
+                        new ObjectKey("shop", "till"),
+                        directory)))
                 .contains("\"till\"")
                 .doesNotContain("\"gone\"");
     }
 
     @Test
     void anUnresponsiveVolumeHidesNoOtherAndIsQueriedOnce() {
-        Path silent = folder.resolve("silent");
+        Path silent = directory.resolve("silent");
         AtomicInteger questions = new AtomicInteger();
         CompletableFuture<String> answer = new CompletableFuture<>();
         VolumeMetrics metrics = new VolumeMetrics(
                 () -> new TreeMap<>(
-                        Map.of(new ObjectKey("shop", "nas"), silent, new ObjectKey("shop", "till"), folder)),
+                        Map.of(new ObjectKey("shop", "nas"), silent, new ObjectKey("shop", "till"), directory)),
                 _ -> Optional.empty(),
                 asked -> {
                     if (!asked.equals(silent)) {
@@ -72,7 +75,7 @@ class VolumeMetricsTest {
     void aFileSystemWithoutAnInodeLimitReportsItsBytes() {
         for (String none : List.of("-1", "18446744073709551615")) {
             VolumeMetrics metrics = new VolumeMetrics(
-                    () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), folder)),
+                    () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), directory)),
                     _ -> Optional.empty(),
                     _ -> "4194304 9 5 5 8 " + none + "\n",
                     Duration.ofMinutes(1));
@@ -86,7 +89,7 @@ class VolumeMetricsTest {
     @Test
     void driverStatisticsOverrideTheFileSystems() {
         VolumeMetrics metrics = new VolumeMetrics(
-                () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), folder)),
+                () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), directory)),
                 _ -> Optional.of(new VolumeStatistics(Optional.of(new Usage(9, 4, 5)), Optional.empty())));
 
         assertThat(text(metrics))
@@ -94,8 +97,8 @@ class VolumeMetricsTest {
                 .doesNotContain("inodes");
     }
 
-    private static String text(Map<ObjectKey, Path> folders) {
-        return text(new VolumeMetrics(() -> new TreeMap<>(folders), _ -> Optional.empty()));
+    private static String text(Map<ObjectKey, Path> directories) {
+        return text(new VolumeMetrics(() -> new TreeMap<>(directories), _ -> Optional.empty()));
     }
 
     private static String text(VolumeMetrics metrics) {
