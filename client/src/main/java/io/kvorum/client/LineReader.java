@@ -46,8 +46,8 @@ final class LineReader {
             throw new IOException("a line is longer than " + MAX_LINE_BYTES + " bytes");
         }
         if (held == 0 || end == buffer.length) {
-            int room = Math.max(held, Math.clamp(in.available(), IDLE_BYTES, READ_BYTES));
-            byte[] next = new byte[held + room];
+            int space = Math.max(held, Math.clamp(in.available(), IDLE_BYTES, READ_BYTES));
+            byte[] next = new byte[held + space];
             System.arraycopy(buffer, start, next, 0, held);
             buffer = next;
             start = 0;

@@ -170,22 +170,22 @@ final class EveryResource {
     }
 
     /** Returns a valid name for kinds with special naming rules. */
-    static String name(String qualified, String wish) {
+    static String name(String qualified, String request) {
         return switch (qualified) {
-            case "ipaddresses.networking.k8s.io" -> "198.51.100." + (1 + Math.floorMod(wish.hashCode(), 250));
-            case "apiservices.apiregistration.k8s.io" -> "v1." + wish + ".example.com";
-            case "customresourcedefinitions.apiextensions.k8s.io" -> wish + "." + wish + ".example.com";
-            default -> wish;
+            case "ipaddresses.networking.k8s.io" -> "198.51.100." + (1 + Math.floorMod(request.hashCode(), 250));
+            case "apiservices.apiregistration.k8s.io" -> "v1." + request + ".example.com";
+            case "customresourcedefinitions.apiextensions.k8s.io" -> request + "." + request + ".example.com";
+            default -> request;
         };
     }
 
     /** A whole object, in double quotes. */
-    static String object(String qualified, String namespace, String wish, String metadata) {
+    static String object(String qualified, String namespace, String request, String metadata) {
         String where = namespace.isEmpty() ? "" : ",'namespace':'" + namespace + "'";
-        return ("{'metadata':{'name':'" + name(qualified, wish) + "'" + where + metadata + "}," + BODIES.get(qualified)
+        return ("{'metadata':{'name':'" + name(qualified, request) + "'" + where + metadata + "}," + BODIES.get(qualified)
                         + "}")
-                .replace("@GROUP@", wish + ".example.com")
-                .replace("@PLURAL@", wish)
+                .replace("@GROUP@", request + ".example.com")
+                .replace("@PLURAL@", request)
                 .replace("@REQUEST@", SigningRequest.BASE64)
                 .replace('\'', '"');
     }

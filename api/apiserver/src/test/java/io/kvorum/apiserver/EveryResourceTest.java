@@ -49,25 +49,25 @@ class EveryResourceTest {
             return root + (isNamespaced ? "/namespaces/" + NAMESPACE + "/" : "/") + name;
         }
 
-        String path(String wish) {
-            return path() + "/" + name(wish);
+        String path(String request) {
+            return path() + "/" + name(request);
         }
 
-        String name(String wish) {
-            return EveryResource.name(qualified(), own(wish));
+        String name(String request) {
+            return EveryResource.name(qualified(), own(request));
         }
 
         /** Events of both groups share their storage, so they need distinct names. */
-        private String own(String wish) {
-            return group.equals("events.k8s.io") ? "new-" + wish : wish;
+        private String own(String request) {
+            return group.equals("events.k8s.io") ? "new-" + request : request;
         }
 
-        String object(String wish) {
-            return object(wish, "");
+        String object(String request) {
+            return object(request, "");
         }
 
-        String object(String wish, String metadata) {
-            return EveryResource.object(qualified(), isNamespaced ? NAMESPACE : "", own(wish), metadata);
+        String object(String request, String metadata) {
+            return EveryResource.object(qualified(), isNamespaced ? NAMESPACE : "", own(request), metadata);
         }
 
         /** The server deletes its resources' objects before it goes. */
@@ -220,11 +220,11 @@ class EveryResourceTest {
         return answer;
     }
 
-    private ObjectNode made(Resource resource, String wish, String metadata) throws Exception {
-        Answer made = admin.send("POST", resource.path(), resource.object(wish, metadata));
+    private ObjectNode made(Resource resource, String request, String metadata) throws Exception {
+        Answer made = admin.send("POST", resource.path(), resource.object(request, metadata));
         assertThat(made.code()).as(made.text()).isEqualTo(201);
         if (!resource.ofServer().isEmpty()) {
-            made = await(resource.path(wish), answer -> answer.text().contains(resource.ofServer()));
+            made = await(resource.path(request), answer -> answer.text().contains(resource.ofServer()));
         }
         return (ObjectNode) JSON.readTree(made.text());
     }
@@ -289,22 +289,22 @@ class EveryResourceTest {
     }
 
     /** Deletes it and plays the controllers that hold it by finalizers. */
-    private void deleteWhole(Resource resource, String wish) throws Exception {
-        Answer answer = admin.delete(resource.path(wish));
+    private void deleteWhole(Resource resource, String request) throws Exception {
+        Answer answer = admin.delete(resource.path(request));
         assertThat(answer.code()).as(answer.text()).isBetween(200, 202);
         Answer left = resource.isDefinition()
-                ? await(resource.path(wish), gone -> gone.code() == 404)
-                : admin.get(resource.path(wish));
+                ? await(resource.path(request), gone -> gone.code() == 404)
+                : admin.get(resource.path(request));
         if (left.code() == 200) {
             assertThat(left.at("/metadata/deletionTimestamp").asString()).isNotEmpty();
             if (resource.name().equals("namespaces")) {
                 ObjectNode namespace = (ObjectNode) JSON.readTree(left.text());
                 namespace.withObjectProperty("spec").remove("finalizers");
-                admin.send("PUT", resource.path(wish) + "/finalize", JSON.writeValueAsString(namespace));
+                admin.send("PUT", resource.path(request) + "/finalize", JSON.writeValueAsString(namespace));
             } else {
-                patched(resource.path(wish), "merge", "{'metadata':{'finalizers':null}}");
+                patched(resource.path(request), "merge", "{'metadata':{'finalizers':null}}");
             }
-            left = admin.get(resource.path(wish));
+            left = admin.get(resource.path(request));
         }
         assertThat(left.code()).as(left.text()).isEqualTo(404);
         assertThat(left.at("/reason").asString()).isEqualTo("NotFound");
@@ -313,8 +313,8 @@ class EveryResourceTest {
     @ParameterizedTest
     @MethodSource("stored")
     void listIsPaginated(Resource resource) throws Exception {
-        for (String wish : List.of("page-a", "page-b", "page-c")) {
-            made(resource, wish, ",'labels':{'page':'yes'}");
+        for (String request : List.of("page-a", "page-b", "page-c")) {
+            made(resource, request, ",'labels':{'page':'yes'}");
         }
         Answer first = admin.get(resource.path() + "?labelSelector=page%3Dyes&limit=2");
         String token = first.at("/metadata/continue").asString();

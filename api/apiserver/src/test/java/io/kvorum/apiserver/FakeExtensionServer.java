@@ -31,7 +31,7 @@ final class FakeExtensionServer implements AutoCloseable {
     private final RunningServer cluster;
     private final String service;
     private final CertificateAuthority authority;
-    private final HttpsServer door;
+    private final HttpsServer listener;
 
     FakeExtensionServer(RunningServer cluster, Path directory, String service, Endpoint endpoint) throws Exception {
         this(cluster, directory, service, service + ".kube-system.svc", endpoint);
@@ -46,15 +46,15 @@ final class FakeExtensionServer implements AutoCloseable {
         Answer known =
                 cluster.admin().get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
         String frontProxy = known.at("/data/requestheader-client-ca-file").asString();
-        this.door = new HttpsServer(
+        this.listener = new HttpsServer(
                 HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)),
                 new Tls(
                         new ReloadableKeyManager(authority.issue(LeafProfile.server(service, List.of(certified)))),
                         Trust.in(Pem.certificatesIn(frontProxy)),
                         ClientCertificates.NEEDED),
                 endpoint);
-        door.start();
-        placeBehind(cluster, service, door.addresses().getFirst().getPort());
+        listener.start();
+        placeBehind(cluster, service, listener.addresses().getFirst().getPort());
     }
 
     /** Creates a Service with one endpoint on this host. */
@@ -104,6 +104,6 @@ final class FakeExtensionServer implements AutoCloseable {
 
     @Override
     public void close() {
-        door.stop(Duration.ZERO);
+        listener.stop(Duration.ZERO);
     }
 }

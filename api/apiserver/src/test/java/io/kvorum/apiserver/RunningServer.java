@@ -78,7 +78,7 @@ final class RunningServer implements AutoCloseable {
     private final Registry registry;
     private final Audit audit;
     private final ApiServer api;
-    private final HttpsServer door;
+    private final HttpsServer listener;
     private final List<HttpsServer> others = new ArrayList<>();
     /** The tunnel port of each node. */
     private final Map<String, Integer> tunnels = new ConcurrentHashMap<>();
@@ -138,7 +138,7 @@ final class RunningServer implements AutoCloseable {
                         new SecureRandom(),
                         List.of()));
         api.start();
-        door = door(api, clientCa);
+        listener = listener(api, clientCa);
         if (!api.awaitBootstrap(Duration.ofSeconds(30))) {
             throw new IllegalStateException("no bootstrap within 30 s");
         }
@@ -166,7 +166,7 @@ final class RunningServer implements AutoCloseable {
 
     /** A kubelet (or anything else of the cluster's own) on the loopback address. */
     int serve(Endpoint endpoint) {
-        HttpsServer other = door(endpoint, clientCa);
+        HttpsServer other = listener(endpoint, clientCa);
         others.add(other);
         return other.addresses().getFirst().getPort();
     }
@@ -204,7 +204,7 @@ final class RunningServer implements AutoCloseable {
                         "{'apiVersion':'v1','kind':'ServiceAccount','metadata':{'name':'default'}}");
     }
 
-    private HttpsServer door(Endpoint endpoint, CertificateAuthority clients) {
+    private HttpsServer listener(Endpoint endpoint, CertificateAuthority clients) {
         Identity serving = serverCa.issue(LeafProfile.server("server", List.of("127.0.0.1", "localhost")));
         HttpsServer https = new HttpsServer(
                 HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)),
@@ -215,7 +215,7 @@ final class RunningServer implements AutoCloseable {
     }
 
     int port() {
-        return door.addresses().getFirst().getPort();
+        return listener.addresses().getFirst().getPort();
     }
 
     SSLContext tls(String user, String... groups) {
@@ -281,7 +281,7 @@ final class RunningServer implements AutoCloseable {
     @Override
     public void close() {
         api.close();
-        door.stop(Duration.ZERO);
+        listener.stop(Duration.ZERO);
         others.forEach(other -> other.stop(Duration.ZERO));
         audit.close();
         registry.close();

@@ -35,7 +35,7 @@ public final class NodeTunnels implements AutoCloseable {
     /** The newest first: an older one may be dead already. */
     private final Map<String, Deque<Tunnel>> tunnels = new HashMap<>();
 
-    private final Map<String, ServerSocket> doors = new HashMap<>();
+    private final Map<String, ServerSocket> listeners = new HashMap<>();
     private boolean isClosed;
 
     public NodeTunnels(RandomGenerator random) {
@@ -86,16 +86,16 @@ public final class NodeTunnels implements AutoCloseable {
         known.remove(tunnel);
         if (known.isEmpty()) {
             tunnels.remove(node);
-            close(doors.remove(node));
+            close(listeners.remove(node));
         }
     }
 
     /** The port on 127.0.0.1 that leads to the node's kubelet; empty without a tunnel. */
-    public synchronized OptionalInt door(String node) {
+    public synchronized OptionalInt listener(String node) {
         if (!tunnels.containsKey(node)) {
             return OptionalInt.empty();
         }
-        ServerSocket known = doors.get(node);
+        ServerSocket known = listeners.get(node);
         if (known == null) {
             try {
                 known = open(node);
@@ -103,22 +103,22 @@ public final class NodeTunnels implements AutoCloseable {
                 LOG.atWarn().addKeyValue("node", node).setCause(e).log("failed to open a listener for a node tunnel");
                 return OptionalInt.empty();
             }
-            doors.put(node, known);
+            listeners.put(node, known);
         }
         return OptionalInt.of(known.getLocalPort());
     }
 
     private ServerSocket open(String node) throws IOException {
-        var door = new ServerSocket();
-        door.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
-        Thread.ofVirtual().name("tunnel-door-", 0).start(() -> accept(node, door));
-        return door;
+        var listener = new ServerSocket();
+        listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+        Thread.ofVirtual().name("tunnel-door-", 0).start(() -> accept(node, listener));
+        return listener;
     }
 
-    private void accept(String node, ServerSocket door) {
-        while (!door.isClosed()) {
+    private void accept(String node, ServerSocket listener) {
+        while (!listener.isClosed()) {
             try {
-                Socket caller = door.accept();
+                Socket caller = listener.accept();
                 Tunnel tunnel = newest(node);
                 if (tunnel == null) {
                     caller.close();
@@ -127,7 +127,7 @@ public final class NodeTunnels implements AutoCloseable {
                     tunnel.carry(caller, "tcp", KUBELET);
                 }
             } catch (IOException e) {
-                if (!door.isClosed()) {
+                if (!listener.isClosed()) {
                     LOG.atDebug().addKeyValue("node", node).setCause(e).log("the listener of a node tunnel failed");
                 }
             }
@@ -144,14 +144,14 @@ public final class NodeTunnels implements AutoCloseable {
         isClosed = true;
         tunnels.values().forEach(known -> known.forEach(Tunnel::close));
         tunnels.clear();
-        doors.values().forEach(NodeTunnels::close);
-        doors.clear();
+        listeners.values().forEach(NodeTunnels::close);
+        listeners.clear();
     }
 
-    private static void close(@Nullable ServerSocket door) {
+    private static void close(@Nullable ServerSocket listener) {
         try {
-            if (door != null) {
-                door.close();
+            if (listener != null) {
+                listener.close();
             }
         } catch (IOException alreadyGone) {
             // no connection is pending

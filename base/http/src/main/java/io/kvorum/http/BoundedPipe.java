@@ -173,7 +173,7 @@ final class BoundedPipe {
             lock.lock();
             try {
                 while (written < length) {
-                    awaitRoom();
+                    awaitSpace();
                     growFor(length - written);
                     int end = (start + filled) % ring.length;
                     int count = Math.min(Math.min(length - written, ring.length - filled), ring.length - end);
@@ -192,7 +192,7 @@ final class BoundedPipe {
             end();
         }
 
-        private void awaitRoom() throws IOException {
+        private void awaitSpace() throws IOException {
             long nanosLeft = stallLimit.toNanos();
             while (filled == capacityBytes && !isAbandoned && !isEnded) {
                 if (nanosLeft <= 0) {

@@ -11,25 +11,25 @@ import java.util.List;
 public final class HttpsServer implements AutoCloseable {
     private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(10);
 
-    private final JettyListener door;
+    private final JettyListener listener;
 
     public HttpsServer(HttpConfig config, Tls tls, Endpoint endpoint) {
-        this.door = new JettyListener(config, tls, endpoint);
+        this.listener = new JettyListener(config, tls, endpoint);
     }
 
     /** @throws BindFailed if any address cannot be bound; none stays bound then */
     public void start() {
-        door.start();
+        listener.start();
     }
 
     /** Returns the bound addresses with their actual ports, in the configured order. */
     public List<InetSocketAddress> addresses() {
-        return door.addresses();
+        return listener.addresses();
     }
 
     /** Stops accepting connections, so that new ones are refused immediately. Open connections continue. */
     public void rejectNew() {
-        door.rejectNew();
+        listener.rejectNew();
     }
 
     /**
@@ -38,11 +38,11 @@ public final class HttpsServer implements AutoCloseable {
      * @return true if every request finished in time
      */
     public boolean stop(Duration deadline) {
-        return door.stop(deadline);
+        return listener.stop(deadline);
     }
 
     @Override
     public void close() {
-        door.stop(CLOSE_DEADLINE);
+        listener.stop(CLOSE_DEADLINE);
     }
 }

@@ -8,23 +8,23 @@ import java.util.List;
 public final class PlainHttpServer implements AutoCloseable {
     private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(2);
 
-    private final JettyListener door;
+    private final JettyListener listener;
 
     public PlainHttpServer(HttpConfig config, Endpoint endpoint) {
-        this.door = new JettyListener(config, null, endpoint);
+        this.listener = new JettyListener(config, null, endpoint);
     }
 
     /** @throws BindFailed if any address cannot be bound; none stays bound then */
     public void start() {
-        door.start();
+        listener.start();
     }
 
     public List<InetSocketAddress> addresses() {
-        return door.addresses();
+        return listener.addresses();
     }
 
     @Override
     public void close() {
-        door.stop(CLOSE_DEADLINE);
+        listener.stop(CLOSE_DEADLINE);
     }
 }

@@ -57,7 +57,7 @@ final class ResponseBody extends OutputStream {
             send(ByteBuffer.wrap(source, offset, length));
             awaitSent(); // the caller may reuse its array
         } else {
-            makeRoom(filled + length);
+            makeSpace(filled + length);
             System.arraycopy(source, offset, buffer, filled, length);
             filled += length;
         }
@@ -139,7 +139,7 @@ final class ResponseBody extends OutputStream {
     }
 
     /** Grows in steps: most responses and watch events are small, and there may be a thousand watches. */
-    private void makeRoom(int wanted) {
+    private void makeSpace(int wanted) {
         if (wanted > buffer.length) {
             byte[] larger = new byte[Math.min(BUFFER_BYTES, Math.max(wanted, buffer.length * 4))];
             System.arraycopy(buffer, 0, larger, 0, filled);

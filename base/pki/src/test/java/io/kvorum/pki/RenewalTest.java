@@ -48,11 +48,11 @@ final class RenewalTest {
                 new KeyManager[] {client},
                 new TrustManager[] {Trust.in(certificates.serverAuthorities(), clock)},
                 null);
-        try (var door = (SSLServerSocket)
+        try (var listener = (SSLServerSocket)
                 serving.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            door.setNeedClientAuth(true);
-            CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> greet(door));
-            try (var socket = (SSLSocket) calling.getSocketFactory().createSocket("127.0.0.1", door.getLocalPort())) {
+            listener.setNeedClientAuth(true);
+            CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> greet(listener));
+            try (var socket = (SSLSocket) calling.getSocketFactory().createSocket("127.0.0.1", listener.getLocalPort())) {
                 InputStream in = socket.getInputStream();
                 assertThat(in.read()).isEqualTo('!');
                 greeted.get(10, TimeUnit.SECONDS);
@@ -61,8 +61,8 @@ final class RenewalTest {
         }
     }
 
-    private static void greet(SSLServerSocket door) {
-        try (var socket = door.accept()) {
+    private static void greet(SSLServerSocket listener) {
+        try (var socket = listener.accept()) {
             socket.getOutputStream().write('!');
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);

@@ -30,7 +30,7 @@ import java.util.concurrent.CountDownLatch;
  * ping, as some servers do.
  */
 public final class StreamingServer implements AutoCloseable {
-    private final ServerSocket door;
+    private final ServerSocket listener;
     private final int exitCode;
     private final boolean awaitsInput;
     private final Map<String, Integer> streams = new ConcurrentHashMap<>();
@@ -40,12 +40,12 @@ public final class StreamingServer implements AutoCloseable {
     public StreamingServer(int exitCode, boolean awaitsInput) throws IOException {
         this.exitCode = exitCode;
         this.awaitsInput = awaitsInput;
-        door = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+        listener = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
         Thread.ofVirtual().start(this::serve);
     }
 
     public String url() {
-        return "http://127.0.0.1:%d/exec/token".formatted(door.getLocalPort());
+        return "http://127.0.0.1:%d/exec/token".formatted(listener.getLocalPort());
     }
 
     public String protocol() {
@@ -57,7 +57,7 @@ public final class StreamingServer implements AutoCloseable {
     }
 
     private void serve() {
-        try (Socket socket = door.accept()) {
+        try (Socket socket = listener.accept()) {
             upgrade(socket);
             speak(socket.getInputStream(), socket.getOutputStream());
         } catch (IOException gone) {
@@ -143,6 +143,6 @@ public final class StreamingServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        door.close();
+        listener.close();
     }
 }

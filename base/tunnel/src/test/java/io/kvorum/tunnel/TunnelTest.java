@@ -34,10 +34,10 @@ class TunnelTest {
     @BeforeEach
     void connect() throws IOException {
         behind = closing(listen());
-        try (ServerSocket door = listen()) {
+        try (ServerSocket listener = listen()) {
             Socket node = closing(new Socket());
-            node.connect(door.getLocalSocketAddress());
-            Socket server = closing(door.accept());
+            node.connect(listener.getLocalSocketAddress());
+            Socket server = closing(listener.accept());
             ofServer = closing(new Tunnel(wire(server, false), Tunnel.nobody(), new Random(1)));
             ofNode = closing(new Tunnel(wire(node, true), this::dial, new Random(2)));
         }
@@ -81,10 +81,10 @@ class TunnelTest {
 
     /** This test's end of a connection through the tunnel. */
     private Socket through(String address) throws IOException {
-        try (ServerSocket door = listen()) {
+        try (ServerSocket listener = listen()) {
             Socket near = closing(new Socket());
-            near.connect(door.getLocalSocketAddress());
-            ofServer.carry(closing(door.accept()), "tcp", address);
+            near.connect(listener.getLocalSocketAddress());
+            ofServer.carry(closing(listener.accept()), "tcp", address);
             return near;
         }
     }

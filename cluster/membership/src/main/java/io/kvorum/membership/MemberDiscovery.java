@@ -129,9 +129,9 @@ public final class MemberDiscovery implements AutoCloseable {
     }
 
     private void hear(DatagramSocket from) {
-        byte[] room = new byte[MemberAnnouncement.MAX_BYTES];
+        byte[] space = new byte[MemberAnnouncement.MAX_BYTES];
         while (closing.getCount() > 0) {
-            var packet = new DatagramPacket(room, room.length);
+            var packet = new DatagramPacket(space, space.length);
             try {
                 from.receive(packet);
             } catch (IOException e) {
@@ -140,7 +140,7 @@ public final class MemberDiscovery implements AutoCloseable {
                 }
                 return;
             }
-            heard(room, packet.getLength());
+            heard(space, packet.getLength());
         }
     }
 

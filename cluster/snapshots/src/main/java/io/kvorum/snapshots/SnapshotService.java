@@ -133,7 +133,7 @@ public final class SnapshotService implements AutoCloseable {
             boolean isCompressed = request.isCompressed().orElse(settings.isCompressed());
             SavedSnapshot saved;
             try (PointInTimeContent content = store.get()) {
-                rejectWithoutRoom(target.directory(), content.sizeBytes(), isCompressed);
+                rejectWithoutSpace(target.directory(), content.sizeBytes(), isCompressed);
                 var order = new SaveOptions(request.prefix(), naming.node(), isCompressed, naming.tokenHash());
                 saved = target.save(order, content, now, progress);
             }
@@ -179,8 +179,8 @@ public final class SnapshotService implements AutoCloseable {
         return request.retention().orElse(Math.max(LEAST_KEPT_ON_DEMAND, settings.retention()));
     }
 
-    private SnapshotCatalogue catalogueOf(Optional<Path> wished) {
-        Path directory = wished.orElse(settings.directory());
+    private SnapshotCatalogue catalogueOf(Optional<Path> requested) {
+        Path directory = requested.orElse(settings.directory());
         requireDirectory(settings, directory);
         return directory.equals(settings.directory()) ? catalogue : new SnapshotCatalogue(directory);
     }
@@ -195,7 +195,7 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     /** A snapshot that fills the store's disk would stop the store. */
-    static void rejectWithoutRoom(Path directory, long stateBytes, boolean isCompressed) {
+    static void rejectWithoutSpace(Path directory, long stateBytes, boolean isCompressed) {
         Path present = directory.toAbsolutePath();
         while (present.getParent() != null && !Files.exists(present)) {
             present = present.getParent();

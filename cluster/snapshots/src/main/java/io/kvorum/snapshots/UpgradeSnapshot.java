@@ -36,7 +36,7 @@ public final class UpgradeSnapshot {
         }
         try (PointInTimeContent content = store.get()) {
             SnapshotService.requireDirectory(settings, settings.directory());
-            SnapshotService.rejectWithoutRoom(settings.directory(), content.sizeBytes(), settings.isCompressed());
+            SnapshotService.rejectWithoutSpace(settings.directory(), content.sizeBytes(), settings.isCompressed());
             var catalogue = new SnapshotCatalogue(settings.directory());
             var order = new SaveOptions(PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password));
             SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});

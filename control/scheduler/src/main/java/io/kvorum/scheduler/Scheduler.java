@@ -197,7 +197,7 @@ public final class Scheduler implements AutoCloseable {
                 Preemption.choose(pod, state, () -> new DisruptionBudgets(budgets.all()), random);
         Optional<String> nominated = preemption
                 .map(Preemption::node)
-                .or(() -> pod.nominatedNode().filter(_ -> Preemption.isMakingRoom(pod, state)));
+                .or(() -> pod.nominatedNode().filter(_ -> Preemption.isMakingSpace(pod, state)));
         String message = nowhere.message() + (preemption.isPresent() || nowhere.nodes() == 0 ? "" : remedies(pod));
         List<Pod> victims = preemption.map(Preemption::victims).orElse(List.of()).stream()
                 .map(PodInfo::pod)

@@ -161,7 +161,7 @@ public final class Kubelet implements AutoCloseable {
      */
     public void start() throws InterruptedException {
         makeDirectories();
-        openDoors(runtime.cri());
+        openListeners(runtime.cri());
         runtime.awaitUp();
         Thread.ofVirtual().name("node-agent").start(this::run);
     }
@@ -486,8 +486,8 @@ public final class Kubelet implements AutoCloseable {
     }
 
     /** Opens the kubelet API on port 10250 and the health endpoint on loopback port 10248. */
-    private void openDoors(CriClient cri) {
-        KubeletConfig.Door door = config.door();
+    private void openListeners(CriClient cri) {
+        KubeletConfig.Listener listener = config.listener();
         KubeletEndpoint endpoint = new KubeletEndpoint(
                 cri,
                 config,
@@ -501,12 +501,12 @@ public final class Kubelet implements AutoCloseable {
                 client,
                 clock);
         HttpsServer https = started(new HttpsServer(
-                HttpConfig.listeningOn(new InetSocketAddress(door.bindAddress(), door.port())),
-                new Tls(door.keys(), door.callers(), Tls.ClientCertificates.WANTED),
+                HttpConfig.listeningOn(new InetSocketAddress(listener.bindAddress(), listener.port())),
+                new Tls(listener.keys(), listener.callers(), Tls.ClientCertificates.WANTED),
                 endpoint));
         https.start();
         PlainHttpServer health = started(new PlainHttpServer(
-                HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", door.healthPort())),
+                HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", listener.healthPort())),
                 exchange -> exchange.respond(200, "text/plain", "ok".getBytes(StandardCharsets.UTF_8))));
         health.start();
     }

@@ -206,10 +206,10 @@ final class Environment {
     }
 
     /** Writes a value into the space that LMDB reserved for it. */
-    void fill(int table, MemorySegment key, MemorySegment room, Bytes value) {
-        room.asByteBuffer().put(value.asReadOnlyBuffer());
+    void fill(int table, MemorySegment key, MemorySegment space, Bytes value) {
+        space.asByteBuffer().put(value.asReadOnlyBuffer());
         if (isSealed) {
-            seal(table).close(key, room);
+            seal(table).close(key, space);
         }
     }
 

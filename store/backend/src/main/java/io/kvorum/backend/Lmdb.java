@@ -53,7 +53,6 @@ class Lmdb {
     private final MethodHandle envCopy2;
     private final MethodHandle envInfo;
     private final MethodHandle envStat;
-    private final MethodHandle envSync;
     private final MethodHandle txnBegin;
     private final MethodHandle txnCommit;
     private final MethodHandle txnAbort;
@@ -81,7 +80,6 @@ class Lmdb {
         envCopy2 = binder.code("mdb_env_copy2", ADDRESS, ADDRESS, JAVA_INT);
         envInfo = binder.code("mdb_env_info", ADDRESS, ADDRESS);
         envStat = binder.code("mdb_env_stat", ADDRESS, ADDRESS);
-        envSync = binder.code("mdb_env_sync", ADDRESS, JAVA_INT);
         txnBegin = binder.code("mdb_txn_begin", ADDRESS, ADDRESS, JAVA_INT, ADDRESS);
         txnCommit = binder.code("mdb_txn_commit", ADDRESS);
         txnAbort = binder.nothing("mdb_txn_abort");
@@ -183,14 +181,6 @@ class Lmdb {
     int envStat(MemorySegment env, MemorySegment statOut) {
         try {
             return (int) envStat.invokeExact(env, statOut);
-        } catch (Throwable thrown) {
-            throw broken(thrown);
-        }
-    }
-
-    int envSync(MemorySegment env, int force) {
-        try {
-            return (int) envSync.invokeExact(env, force);
         } catch (Throwable thrown) {
             throw broken(thrown);
         }

@@ -25,10 +25,10 @@ final class ValueChecksum {
         this.name = table.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @param room the value, followed by space for the checksum */
-    void close(MemorySegment key, MemorySegment room) {
-        long length = room.byteSize() - BYTES;
-        room.set(JAVA_INT_UNALIGNED, length, sum(key, room.asSlice(0, length)));
+    /** @param space the value, followed by space for the checksum */
+    void close(MemorySegment key, MemorySegment space) {
+        long length = space.byteSize() - BYTES;
+        space.set(JAVA_INT_UNALIGNED, length, sum(key, space.asSlice(0, length)));
     }
 
     /** Verifies the checksum and returns a copy of the value. */

@@ -95,7 +95,7 @@ final class Applier implements StateMachine {
 
     /** Returns how many entries of the batch are then done. */
     private int applySome(List<Committed> batch, int from, Replica replica) {
-        parts.committer().makeRoom(replica);
+        parts.committer().makeSpace(replica);
         AppliedBatch[] applied = new AppliedBatch[1];
         replica.write(writer -> {
             applied[0] = new AppliedBatch(batch, from, writer, parts.waiters(), writer::apply);

@@ -23,7 +23,7 @@ final class AutoCompactor implements AutoCloseable {
 
     private static final int LOOKS_A_PERIOD = 10;
 
-    private final AutoCompaction wish;
+    private final AutoCompaction request;
     private final Consumer<Revision> compact;
     private final Supplier<Revision> newest;
     private final LongSupplier nanoTime;
@@ -31,12 +31,12 @@ final class AutoCompactor implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean isLeading;
 
-    AutoCompactor(AutoCompaction wish, Consumer<Revision> compact, Supplier<Revision> newest, LongSupplier nanoTime) {
-        this.wish = wish;
+    AutoCompactor(AutoCompaction request, Consumer<Revision> compact, Supplier<Revision> newest, LongSupplier nanoTime) {
+        this.request = request;
         this.compact = compact;
         this.newest = newest;
         this.nanoTime = nanoTime;
-        switch (wish) {
+        switch (request) {
             case AutoCompaction.Never ignored -> {}
             case AutoCompaction.Periodic periodic -> start(periodic.period().dividedBy(LOOKS_A_PERIOD));
             case AutoCompaction.Revisions ignored -> start(LOOK_AT_REVISIONS);
@@ -66,7 +66,7 @@ final class AutoCompactor implements AutoCloseable {
     /** Every member samples revisions, so that a new leader has their times. */
     void look() {
         Revision now = newest.get();
-        switch (wish) {
+        switch (request) {
             case AutoCompaction.Never ignored -> {}
             case AutoCompaction.Periodic periodic -> {
                 long time = nanoTime.getAsLong();

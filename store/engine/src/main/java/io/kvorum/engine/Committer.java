@@ -59,7 +59,7 @@ final class Committer implements AutoCloseable {
     }
 
     /** Flushes if too much is pending in memory. Call it before applying more entries, without the write lock. */
-    void makeRoom(Replica replica) {
+    void makeSpace(Replica replica) {
         if (replica.pendingBytes() > MAX_PENDING_BYTES) {
             flushPatiently(replica);
         }

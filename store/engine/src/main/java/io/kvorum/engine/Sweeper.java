@@ -56,7 +56,7 @@ final class Sweeper implements AutoCloseable {
             SweepPace pace = new SweepPace();
             while (goesOn[0] && !isClosed) {
                 Replica replica = currentReplica.get();
-                committer.makeRoom(replica);
+                committer.makeSpace(replica);
                 replica.write(writer -> {
                     long begun = System.nanoTime();
                     hasChanged[0] |= writer.sweep(pace.records());

@@ -44,7 +44,7 @@ final class Proposals {
 
     private static final Duration AWAIT_LEADER = Duration.ofSeconds(1);
     /** Proposals are already bounded here, so this only delays a burst until the leader has capacity. */
-    private static final Duration AWAIT_ROOM = Duration.ofSeconds(5);
+    private static final Duration AWAIT_SPACE = Duration.ofSeconds(5);
 
     private static final long AGAIN_AFTER_MILLIS = 20;
 
@@ -59,7 +59,7 @@ final class Proposals {
     private final Supplier<@Nullable PeerId> leader;
     private final Executor rejections;
     private final ScheduledExecutorService timers;
-    private final DiskSpaceGuard room;
+    private final DiskSpaceGuard space;
     private final UndecidedEntries undecided;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -74,9 +74,9 @@ final class Proposals {
             Supplier<@Nullable PeerId> leader,
             Executor rejections,
             ScheduledExecutorService timers,
-            DiskSpaceGuard room,
+            DiskSpaceGuard space,
             UndecidedEntries undecided) {
-        this.room = room;
+        this.space = space;
         this.undecided = undecided;
         this.limits = limits;
         this.node = node;
@@ -98,7 +98,7 @@ final class Proposals {
             reject(proposal, new Rejection.Stopped(why));
             return;
         }
-        Optional<String> shortage = room.shortage();
+        Optional<String> shortage = space.shortage();
         if (shortage.isPresent()) {
             reject(proposal, new Rejection.DiskFull(shortage.get()));
             return;
@@ -202,7 +202,7 @@ final class Proposals {
     private static Duration timeout(Rejection rejection) {
         return switch (rejection) {
             case Rejection.NoLeader _ -> AWAIT_LEADER;
-            case Rejection.Busy _ -> AWAIT_ROOM;
+            case Rejection.Busy _ -> AWAIT_SPACE;
             case Rejection.Unknown _, Rejection.DiskFull _, Rejection.Stopped _ -> Duration.ZERO;
         };
     }
@@ -236,7 +236,7 @@ final class Proposals {
 
     /** Handles an entry that another member forwarded to this leader. */
     void takeForwarded(ForwardRequest request, Consumer<ForwardResponse> reply) {
-        if (!node.isLeader(false) || room.shortage().isPresent()) {
+        if (!node.isLeader(false) || space.shortage().isPresent()) {
             reply.accept(response(Optional.of(new Rejection.NoLeader())));
             return;
         }

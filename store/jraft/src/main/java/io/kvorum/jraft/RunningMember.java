@@ -79,7 +79,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     private final PeerNetwork network;
     private final PeerServer server;
     private final LogFiles files;
-    private final DiskSpaceGuard room;
+    private final DiskSpaceGuard space;
     private final ScheduledExecutorService timers;
     private final PeerId name;
     private final MemberNode node;
@@ -113,11 +113,11 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.timers = ((TwoThreadTimers) JRaftUtils.raftTimerFactory()).threads();
         this.applier = new StateMachineDriver(config.self(), machine, config.limits(), memberships, this);
         Files.createDirectories(config.directory());
-        this.room = new DiskSpaceGuard(config.directory(), this::noRoom, timers);
-        room.keepReserve();
-        this.retention = new LogRetention(config.snapshotEntries(), this::followers, room::usable);
+        this.space = new DiskSpaceGuard(config.directory(), this::noSpace, timers);
+        space.keepReserve();
+        this.retention = new LogRetention(config.snapshotEntries(), this::followers, space::usable);
         this.files = new LogFiles(
-                config.directory().resolve("log"), memberships, this::membersSeen, this::failed, room, timers);
+                config.directory().resolve("log"), memberships, this::membersSeen, this::failed, space, timers);
         files.open();
         this.addresses = new AddressBook(config.directory().resolve("addresses"), config.self(), config.advertised());
         this.cluster =
@@ -128,7 +128,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.transfers = new SnapshotDirectory.Transfers(
                 name.getEndpoint(),
                 new OutgoingState(config.directory().resolve("outgoing"), machine, timers),
-                new IncomingState(config.directory().resolve("incoming"), room::awaitRoomForState, timers));
+                new IncomingState(config.directory().resolve("incoming"), space::awaitSpaceForState, timers));
         this.node = new MemberNode(PeerRpcFactory.GROUP, name);
         this.peerDiscovery = new PeerDiscovery(
                 node,
@@ -201,7 +201,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     private void run() {
         var options = new MemberOptions(config, network);
         options.setFsm(applier);
-        options.setServiceFactory(new MemberServices(files, transfers, room));
+        options.setServiceFactory(new MemberServices(files, transfers, space));
         RaftRpcServerFactory.addRaftRequestProcessors(server, network.workers(), network.workers());
         server.registerProcessor(new PeerRequestHandler<>(
                 ForwardRequest.class,
@@ -238,7 +238,7 @@ final class RunningMember implements StateMachineDriver.Listener {
                     () -> leader,
                     network.workers(),
                     timers,
-                    room,
+                    space,
                     new UndecidedEntries(barriers::await));
             commits.startWith(started);
             peerDiscovery.startWith(started);
@@ -380,7 +380,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     Optional<String> trouble() {
-        return room.trouble();
+        return space.trouble();
     }
 
     /** Handles this member's removal, reported by a peer or by the log. All further calls fail with that reason. */
@@ -475,7 +475,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     /** A member that cannot write transfers leadership, if there is another member. */
-    private void noRoom() {
+    private void noSpace() {
         if (node.isLeader(false) && handingOn.compareAndSet(false, true)) {
             Thread.ofVirtual().name("lead-hand-over").start(() -> {
                 var _ = node.transferLeadershipTo(PeerId.ANY_PEER);
@@ -485,7 +485,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     void requestSnapshot() {
-        if (!room.isRoomForSnapshot()) {
+        if (!space.isSpaceForSnapshot()) {
             return; // JRaft treats a failed snapshot as fatal
         }
         if (!takingSnapshot.compareAndSet(false, true)) {
@@ -556,7 +556,7 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     void close() {
         closing = true;
-        room.close();
+        space.close();
         peerDiscovery.stop();
         proposals().stop("this member is stopping");
         handOver();

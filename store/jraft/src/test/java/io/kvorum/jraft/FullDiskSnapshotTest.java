@@ -87,18 +87,18 @@ class FullDiskSnapshotTest {
         public static void main(String[] arguments) throws Exception {
             Path disk = Path.of(arguments[0]).resolve("log");
             try (var timers = Executors.newSingleThreadScheduledExecutor()) {
-                var room = new DiskSpaceGuard(disk, () -> {}, timers);
-                SegmentedLog log = SegmentedLog.open(disk.resolve("files"), LogSizes.DEFAULT, _ -> {}, room);
+                var space = new DiskSpaceGuard(disk, () -> {}, timers);
+                SegmentedLog log = SegmentedLog.open(disk.resolve("files"), LogSizes.DEFAULT, _ -> {}, space);
                 Path ballast = disk.resolve("ballast");
                 fill(ballast);
                 Thread resetting = Thread.ofVirtual().start(() -> log.reset(100));
                 Eventually.until(
-                        "it waits for disk space", () -> room.shortage().isPresent());
+                        "it waits for disk space", () -> space.shortage().isPresent());
                 Files.delete(ballast);
 
                 resetting.join();
                 assertThat(log.firstIndex()).isEqualTo(100);
-                assertThat(room.shortage()).isEmpty();
+                assertThat(space.shortage()).isEmpty();
             }
             System.exit(0);
         }

@@ -36,15 +36,15 @@ class NewMemberTest {
         var said = new ListAppender<ILoggingEvent>();
         said.start();
         var logger = (Logger) LoggerFactory.getLogger("com.alipay.sofa.jraft");
-        try (var door = new SlowDoor(behind);
+        try (var listener = new SlowListener(behind);
                 TestMember lone = TestMember.start(TestMember.config(
                         directory.resolve("first"), first, List.of(first), authority.of(first.id())));
-                TestMember joiner = TestMember.start(reachedBy(door.address(), new Member(second, behind, true)))) {
+                TestMember joiner = TestMember.start(reachedBy(listener.address(), new Member(second, behind, true)))) {
             lone.awaitLead();
             lone.write("before");
             logger.addAppender(said);
 
-            lone.log.addLearner(new Member(second, door.address(), true), TestMember.SOON);
+            lone.log.addLearner(new Member(second, listener.address(), true), TestMember.SOON);
 
             joiner.awaitEntry("before");
         } finally {
@@ -73,16 +73,16 @@ class NewMemberTest {
     }
 
     /** A listener that responds slowly, like a host that is still starting. */
-    private static final class SlowDoor implements AutoCloseable {
+    private static final class SlowListener implements AutoCloseable {
         private static final Duration DELAY = Duration.ofMillis(500);
 
-        private final ServerSocket door = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 
-        SlowDoor(InetSocketAddress behind) throws IOException {
+        SlowListener(InetSocketAddress behind) throws IOException {
             Thread.ofVirtual().start(() -> {
                 try {
                     while (true) {
-                        Socket client = door.accept();
+                        Socket client = listener.accept();
                         Thread.ofVirtual().start(() -> connect(client, behind));
                     }
                 } catch (IOException e) {
@@ -92,7 +92,7 @@ class NewMemberTest {
         }
 
         InetSocketAddress address() {
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), door.getLocalPort());
+            return new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.getLocalPort());
         }
 
         private static void connect(Socket client, InetSocketAddress behind) {
@@ -120,7 +120,7 @@ class NewMemberTest {
 
         @Override
         public void close() throws IOException {
-            door.close();
+            listener.close();
         }
     }
 }

@@ -168,7 +168,7 @@ class K3sDatabaseTest implements StoreCalls {
     void fileWithoutDiskSpaceForACopyIsServedUnconverted() throws Exception {
         SqliteDialect onFullDisk = new SqliteDialect(datastore.file()) {
             @Override
-            public long roomBytes() {
+            public long spaceBytes() {
                 return 0;
             }
         };

@@ -67,8 +67,8 @@ final class Kine implements AutoCloseable {
     }
 
     private boolean answers() {
-        try (Socket door = new Socket(InetAddress.getLoopbackAddress(), process.port())) {
-            return door.isConnected();
+        try (Socket listener = new Socket(InetAddress.getLoopbackAddress(), process.port())) {
+            return listener.isConnected();
         } catch (IOException e) {
             return false;
         }

@@ -96,15 +96,15 @@ final class RemoteDocuments implements AutoCloseable {
             return false;
         }
         String path = groupVersion.path().substring(1);
-        openApiV3 = wished("/openapi/v3")
+        openApiV3 = requested("/openapi/v3")
                 .map(index -> Tree.text(index, "paths", path, "serverRelativeURL"))
                 .filter(url -> !url.isEmpty());
-        schemas = wished("/openapi/v2").map(document -> RemoteSchemas.of(groupVersion, document));
+        schemas = requested("/openapi/v2").map(document -> RemoteSchemas.of(groupVersion, document));
         return true;
     }
 
     /** A document that not every server has. */
-    private Optional<JsonNode> wished(String path) {
+    private Optional<JsonNode> requested(String path) {
         try {
             return Optional.of(document(path));
         } catch (IOException | JacksonException e) {

@@ -53,7 +53,7 @@ final class AuditLog implements AutoCloseable {
     private final OutputStream target;
     private final Mode mode;
     private final Format format;
-    private final Semaphore room = new Semaphore(MAX_BYTES);
+    private final Semaphore space = new Semaphore(MAX_BYTES);
     /** Bounded by the byte limit. */
     private final LinkedBlockingQueue<Entry> waiting = new LinkedBlockingQueue<>();
 
@@ -86,8 +86,8 @@ final class AuditLog implements AutoCloseable {
         Entry entry = new Entry(Optional.of(event));
         boolean mayWait = mode != Mode.BATCH && !isStalled;
         try {
-            if (room.tryAcquire(entry.bytes)
-                    || (mayWait && room.tryAcquire(entry.bytes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
+            if (space.tryAcquire(entry.bytes)
+                    || (mayWait && space.tryAcquire(entry.bytes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
                 waiting.add(entry);
                 if (mayWait && !entry.done.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     isStalled = true;
@@ -138,7 +138,7 @@ final class AuditLog implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             lose(e.toString());
         } finally {
-            room.release(entry.bytes);
+            space.release(entry.bytes);
             entry.done.countDown();
         }
     }

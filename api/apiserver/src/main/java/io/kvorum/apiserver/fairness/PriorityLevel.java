@@ -52,7 +52,7 @@ final class PriorityLevel {
      *
      * @param free seats of the server that no level holds
      */
-    boolean hasRoom(int seats, int free) {
+    boolean hasSpace(int seats, int free) {
         int wanted = inUse + seats;
         boolean mayBorrow = wanted <= most && wanted - held() <= free;
         return inUse == 0 || wanted <= reserved || mayBorrow;
@@ -80,7 +80,7 @@ final class PriorityLevel {
     /** Returns true if a queued request can start. */
     boolean isReady(int free) {
         Ticket next = waiting.next();
-        return next != null && hasRoom(next.seats(), free);
+        return next != null && hasSpace(next.seats(), free);
     }
 
     /** Returns the used fraction of its share. The level with the lowest is served first. */

@@ -52,7 +52,7 @@ final class Seats {
         lock.lock();
         try {
             PriorityLevel level = level(settings);
-            if (level.waiting().size() == 0 && level.hasRoom(ticket.seats(), free())) {
+            if (level.waiting().size() == 0 && level.hasSpace(ticket.seats(), free())) {
                 level.begin(ticket);
                 return Outcome.SEATED;
             }

@@ -25,7 +25,7 @@ final class KubeletAddress {
 
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration CONNECT = Duration.ofSeconds(1);
-    private static final Duration BELIEVED = Duration.ofSeconds(30);
+    private static final Duration TRUSTED = Duration.ofSeconds(30);
 
     private final ClusterObjects objects;
     private final KubeletTunnels tunnels;
@@ -55,7 +55,7 @@ final class KubeletAddress {
 
     private boolean answers(Backend direct) {
         Long since = silentSince.get(direct.authority());
-        if (since != null && System.nanoTime() - since < BELIEVED.toNanos()) {
+        if (since != null && System.nanoTime() - since < TRUSTED.toNanos()) {
             return false;
         }
         try (var socket = new Socket()) {

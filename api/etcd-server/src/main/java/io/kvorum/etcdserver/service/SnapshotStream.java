@@ -91,12 +91,12 @@ public final class SnapshotStream {
 
     private Path write() throws IOException {
         try (PointInTimeContent state = store.freeze()) {
-            long room = Files.getFileStore(state.scratch()).getUsableSpace();
+            long space = Files.getFileStore(state.scratch()).getUsableSpace();
             long needed = state.sizeBytes() + SPARE_BYTES;
-            if (room < needed) {
+            if (space < needed) {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription("etcdserver: a snapshot needs %d bytes on the store's disk, which has %d left"
-                                .formatted(needed, room))
+                                .formatted(needed, space))
                         .asRuntimeException();
             }
             Path file = Files.createTempFile(state.scratch(), "stream-", ".db");

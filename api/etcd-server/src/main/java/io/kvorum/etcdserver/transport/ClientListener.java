@@ -72,7 +72,7 @@ public final class ClientListener implements AutoCloseable {
             Thread.ofVirtual().name("etcd-call").factory());
     private final ByteBufAllocator buffers = buffers();
     private @Nullable Server server;
-    private @Nullable PlainHttpServer healthDoor;
+    private @Nullable PlainHttpServer healthListener;
 
     public ClientListener(EtcdServerConfig config, HttpEndpoints pages, CallMetrics callMetrics, LeaderMonitor leader) {
         this.config = config;
@@ -103,8 +103,8 @@ public final class ClientListener implements AutoCloseable {
         }
         if (!config.healthListen().isEmpty()) {
             HttpConfig http = HttpConfig.listeningOn(config.healthListen().toArray(InetSocketAddress[]::new));
-            healthDoor = new PlainHttpServer(http, this::answer);
-            healthDoor.start();
+            healthListener = new PlainHttpServer(http, this::answer);
+            healthListener.start();
         }
         leader.start();
     }
@@ -177,7 +177,7 @@ public final class ClientListener implements AutoCloseable {
 
     /** Returns the bound addresses for health and metrics. */
     public synchronized List<InetSocketAddress> healthAddresses() {
-        return healthDoor == null ? List.of() : healthDoor.addresses();
+        return healthListener == null ? List.of() : healthListener.addresses();
     }
 
     /** Aborts running calls; clients retry on another member. */
@@ -196,8 +196,8 @@ public final class ClientListener implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
-        if (healthDoor != null) {
-            healthDoor.close();
+        if (healthListener != null) {
+            healthListener.close();
         }
         calls.shutdownNow();
         var ignored = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);

@@ -17,13 +17,13 @@ public final class LazyStartProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LazyStartProxy.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final ServerSocket door;
+    private final ServerSocket listener;
     private final Duration timeout;
     private final Supplier<InetSocketAddress> server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-    private LazyStartProxy(ServerSocket door, Duration timeout, Supplier<InetSocketAddress> server) {
-        this.door = door;
+    private LazyStartProxy(ServerSocket listener, Duration timeout, Supplier<InetSocketAddress> server) {
+        this.listener = listener;
         this.timeout = timeout;
         this.server = server;
     }
@@ -36,15 +36,15 @@ public final class LazyStartProxy implements AutoCloseable {
      */
     public static LazyStartProxy open(InetSocketAddress address, Duration timeout, Supplier<InetSocketAddress> server) {
         try {
-            var door = new ServerSocket();
+            var listener = new ServerSocket();
             try {
-                door.setReuseAddress(true);
-                door.bind(address);
+                listener.setReuseAddress(true);
+                listener.bind(address);
             } catch (IOException e) {
-                door.close();
+                listener.close();
                 throw e;
             }
-            var port = new LazyStartProxy(door, timeout, server);
+            var port = new LazyStartProxy(listener, timeout, server);
             Thread.ofVirtual().name("etcd-door").start(port::accept);
             return port;
         } catch (IOException e) {
@@ -53,17 +53,17 @@ public final class LazyStartProxy implements AutoCloseable {
     }
 
     public InetSocketAddress address() {
-        return (InetSocketAddress) door.getLocalSocketAddress();
+        return (InetSocketAddress) listener.getLocalSocketAddress();
     }
 
     private void accept() {
         try {
-            while (!door.isClosed()) {
+            while (!listener.isClosed()) {
                 try {
-                    Socket client = door.accept();
+                    Socket client = listener.accept();
                     Thread.ofVirtual().name("etcd-client").start(() -> connect(client));
                 } catch (IOException e) {
-                    if (!door.isClosed()) {
+                    if (!listener.isClosed()) {
                         log.atWarn().setCause(e).log("failed to accept an etcd API connection");
                         Thread.sleep(PAUSE); // for example out of file descriptors, which may be temporary
                     }
@@ -81,7 +81,7 @@ public final class LazyStartProxy implements AutoCloseable {
             // a port probe sends nothing and must not start the server
             client.setSoTimeout((int) timeout.toMillis());
             int first = client.getInputStream().read();
-            if (first < 0 || door.isClosed()) {
+            if (first < 0 || listener.isClosed()) {
                 return;
             }
             client.setSoTimeout(0);
@@ -123,7 +123,7 @@ public final class LazyStartProxy implements AutoCloseable {
     @Override
     public void close() {
         try {
-            door.close();
+            listener.close();
         } catch (IOException e) {
             log.atDebug().setCause(e).log("failed to close the etcd API listener");
         }

@@ -44,7 +44,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        return new Doorman(grpc);
+        return new Dispatcher(grpc);
     }
 
     @Override
@@ -53,10 +53,10 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     }
 
     /** Detects the protocol from the first bytes of a connection. */
-    private final class Doorman extends ByteToMessageDecoder {
+    private final class Dispatcher extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler grpc;
 
-        private Doorman(GrpcHttp2ConnectionHandler grpc) {
+        private Dispatcher(GrpcHttp2ConnectionHandler grpc) {
             this.grpc = grpc;
         }
 

@@ -95,12 +95,12 @@ class ServerTlsTest {
     private static Met connect(SslContext context, SSLContext client, String... versions) throws SSLException {
         SSLEngine theirs = client.createSSLEngine("127.0.0.1", 2379);
         theirs.setUseClientMode(true);
-        SSLParameters wishes = theirs.getSSLParameters();
-        wishes.setApplicationProtocols(new String[] {"h2"});
+        SSLParameters wants = theirs.getSSLParameters();
+        wants.setApplicationProtocols(new String[] {"h2"});
         if (versions.length > 0) {
-            wishes.setProtocols(versions);
+            wants.setProtocols(versions);
         }
-        theirs.setSSLParameters(wishes);
+        theirs.setSSLParameters(wants);
         SSLEngine ours = context.newEngine(UnpooledByteBufAllocator.DEFAULT);
         try {
             shakeHands(theirs, ours);

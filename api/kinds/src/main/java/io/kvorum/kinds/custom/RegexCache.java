@@ -15,7 +15,7 @@ public final class RegexCache {
     private static final int LARGEST = 100_000;
 
     /** The capacity in instructions and characters: several hundred typical patterns. */
-    private static final int ROOM = 200_000;
+    private static final int SPACE = 200_000;
 
     private final Map<String, Pattern> compiled = new LinkedHashMap<>(16, 0.75f, true);
     private long used;
@@ -38,7 +38,7 @@ public final class RegexCache {
         compiled.put(expression, pattern);
         used += size(pattern);
         Iterator<Pattern> eldest = compiled.values().iterator();
-        while (used > ROOM) {
+        while (used > SPACE) {
             used -= size(eldest.next());
             eldest.remove();
         }

@@ -61,15 +61,15 @@ public final class PortForward {
     }
 
     public void run(List<Ports> wanted) throws InterruptedException {
-        List<ServerSocket> doors = new ArrayList<>();
+        List<ServerSocket> listeners = new ArrayList<>();
         try (SpdyConnection connection = SpdyUpgrade.open(url, PROTOCOL)) {
             for (Ports ports : wanted) {
-                ServerSocket door = new ServerSocket();
-                doors.add(door);
-                door.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), ports.local()));
-                out.println("Forwarding from 127.0.0.1:%d -> %d".formatted(door.getLocalPort(), ports.remote()));
+                ServerSocket listener = new ServerSocket();
+                listeners.add(listener);
+                listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), ports.local()));
+                out.println("Forwarding from 127.0.0.1:%d -> %d".formatted(listener.getLocalPort(), ports.remote()));
                 out.flush();
-                Thread.ofVirtual().name("forward-" + ports.remote()).start(() -> accept(connection, door, ports));
+                Thread.ofVirtual().name("forward-" + ports.remote()).start(() -> accept(connection, listener, ports));
             }
             while (!connection.isClosed()) {
                 Thread.sleep(200);
@@ -78,16 +78,16 @@ public final class PortForward {
         } catch (IOException failure) {
             throw new Failure("ports cannot be forwarded: " + failure.getMessage());
         } finally {
-            for (ServerSocket door : doors) {
-                closeQuietly(door);
+            for (ServerSocket listener : listeners) {
+                closeQuietly(listener);
             }
         }
     }
 
-    private void accept(SpdyConnection connection, ServerSocket door, Ports ports) {
+    private void accept(SpdyConnection connection, ServerSocket listener, Ports ports) {
         try {
             while (true) {
-                Socket caller = door.accept();
+                Socket caller = listener.accept();
                 Thread.ofVirtual().name("forwarded").start(() -> converse(connection, caller, ports.remote()));
             }
         } catch (IOException closed) {

@@ -29,8 +29,8 @@ class EtcdPseudoContainerTest {
     @Test
     void itIsRunningWhileItsPortAcceptsConnections() throws Exception {
         int port;
-        try (ServerSocket door = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            port = door.getLocalPort();
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            port = listener.getLocalPort();
             assertThat(EtcdPseudoContainer.find(directory, port)
                             .orElseThrow()
                             .container()

@@ -75,9 +75,9 @@ class RemoteCommandTest {
 
     @Test
     void aRejectionIsReported() throws Exception {
-        try (ServerSocket door = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             Thread.ofVirtual().start(() -> {
-                try (Socket socket = door.accept()) {
+                try (Socket socket = listener.accept()) {
                     socket.getOutputStream()
                             .write("HTTP/1.1 404 Not Found\r\nContent-Length: 4\r\n\r\ngone".getBytes(UTF_8));
                     socket.getInputStream().readAllBytes();
@@ -86,7 +86,7 @@ class RemoteCommandTest {
                 }
             });
 
-            assertThatThrownBy(() -> run("http://127.0.0.1:" + door.getLocalPort() + "/exec/x", Optional.empty()))
+            assertThatThrownBy(() -> run("http://127.0.0.1:" + listener.getLocalPort() + "/exec/x", Optional.empty()))
                     .isInstanceOf(Failure.class)
                     .hasMessageContaining("the streaming server rejected the request: HTTP/1.1 404 Not Found");
         }

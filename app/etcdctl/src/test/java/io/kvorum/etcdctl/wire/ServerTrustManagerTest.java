@@ -74,14 +74,14 @@ class ServerTrustManagerTest {
     private void connect(String dialled, Identity identity) throws IOException, GeneralSecurityException {
         var context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {new ReloadableKeyManager(identity)}, null, null);
-        try (ServerSocket door =
+        try (ServerSocket listener =
                 context.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> answer(door));
-            var plain = new Socket(InetAddress.getLoopbackAddress(), door.getLocalPort());
+            Thread.ofVirtual().start(() -> answer(listener));
+            var plain = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
             try (var socket = (SSLSocket) TlsFiles.read(settings())
                     .context()
                     .getSocketFactory()
-                    .createSocket(plain, dialled, door.getLocalPort(), true)) {
+                    .createSocket(plain, dialled, listener.getLocalPort(), true)) {
                 SSLParameters parameters = socket.getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
                 socket.setSSLParameters(parameters);
@@ -90,8 +90,8 @@ class ServerTrustManagerTest {
         }
     }
 
-    private static void answer(ServerSocket door) {
-        try (var socket = (SSLSocket) door.accept()) {
+    private static void answer(ServerSocket listener) {
+        try (var socket = (SSLSocket) listener.accept()) {
             socket.startHandshake();
         } catch (IOException rejected) {
             // the client reports it too

@@ -97,7 +97,7 @@ public final class KubeletStartup {
             KubeletConfig.Network network,
             boolean hasCloudController,
             FailoverProfile failOver,
-            KubeletConfig.Door listener) {}
+            KubeletConfig.Listener listener) {}
 
     /** Starts a server's kubelet. */
     public static Kubelet start(
@@ -212,9 +212,9 @@ public final class KubeletStartup {
     }
 
     /** Returns the kubelet's listener settings, with a certificate that a server signed. */
-    public static KubeletConfig.Door listener(
+    public static KubeletConfig.Listener listener(
             NodeSettings node, X509ExtendedKeyManager keys, X509TrustManager callers) {
-        return new KubeletConfig.Door(node.address(), KUBELET_PORT, HEALTH_PORT, keys, callers);
+        return new KubeletConfig.Listener(node.address(), KUBELET_PORT, HEALTH_PORT, keys, callers);
     }
 
     /** Returns the address that this node's kubelet listens on. */
@@ -222,7 +222,7 @@ public final class KubeletStartup {
         return new InetSocketAddress(node.address(), KUBELET_PORT);
     }
 
-    public static KubeletConfig.Door listener(ServerConfig config, ServerCertificates certificates) {
+    public static KubeletConfig.Listener listener(ServerConfig config, ServerCertificates certificates) {
         NodeSettings node = config.node();
         var keys = certificates.live(
                 certificates.kubeletServing(node.name(), List.of(node.address()), config.agentDirectory()));

@@ -21,7 +21,7 @@ import javax.net.ssl.KeyManager;
  * @param agent supplies the list of nodes
  */
 public record RegistryMirrorStartup(
-        KubeletConfig.Door listener, KeyManager identity, List<X509Certificate> serverAuthorities, Kubelet agent) {
+        KubeletConfig.Listener listener, KeyManager identity, List<X509Certificate> serverAuthorities, Kubelet agent) {
     /** Call after the container runtime has started. */
     public void start(ShutdownStack parts, NodeRuntime runtime) throws InterruptedException {
         var self = new ImageMirror.NodeIdentity(

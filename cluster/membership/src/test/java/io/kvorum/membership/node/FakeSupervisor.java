@@ -37,7 +37,7 @@ final class FakeSupervisor implements AutoCloseable {
     private final AtomicInteger rejections = new AtomicInteger();
     private final CertificateAuthority serverCa;
     private final CertificateAuthority clientCa;
-    private final HttpsServer door;
+    private final HttpsServer listener;
     private volatile String password = "secret";
 
     FakeSupervisor(Path directory, InstantSource clock) {
@@ -46,15 +46,15 @@ final class FakeSupervisor implements AutoCloseable {
         var keys = new ReloadableKeyManager(
                 serverCa.issue(LeafProfile.server("kube-apiserver", List.of("kubernetes.default"))));
         Endpoint endpoint = this::answer;
-        door = new HttpsServer(
+        listener = new HttpsServer(
                 HttpConfig.listeningOn(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                 new Tls(keys, Trust.in(clientCa.chain()), Tls.ClientCertificates.WANTED),
                 endpoint);
-        door.start();
+        listener.start();
     }
 
     URI url() {
-        return URI.create("https://127.0.0.1:" + door.addresses().getFirst().getPort());
+        return URI.create("https://127.0.0.1:" + listener.addresses().getFirst().getPort());
     }
 
     ServerToken token() {
@@ -143,6 +143,6 @@ final class FakeSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        door.stop(Duration.ZERO);
+        listener.stop(Duration.ZERO);
     }
 }

@@ -92,8 +92,8 @@ final class Rollout {
         if (currentCount > wanted) {
             return wanted;
         }
-        int room = wanted + maxSurge(deployment) - total;
-        return room <= 0 ? currentCount : currentCount + Math.min(room, wanted - currentCount);
+        int space = wanted + maxSurge(deployment) - total;
+        return space <= 0 ? currentCount : currentCount + Math.min(space, wanted - currentCount);
     }
 
     /** One step of a rolling update: first grow the new, then shrink the old as far as availability allows. */

@@ -98,11 +98,11 @@ public final class EndpointMirrorController extends KeyedController {
     }
 
     private boolean isMirrored(ObjectKey key, Endpoints found) {
-        boolean isWished = !"true"
+        boolean isRequested = !"true"
                         .equals(OptionalFields.or(found.getMetadata().getLabels())
                                 .get(SKIP))
                 && !OptionalFields.or(found.getMetadata().getAnnotations()).containsKey(LEADER);
-        return isWished
+        return isRequested
                 && found.getMetadata().getDeletionTimestamp() == null
                 && services.find(key)
                         .filter(service -> !ServicePods.hasSelector(service))

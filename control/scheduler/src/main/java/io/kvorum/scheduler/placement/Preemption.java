@@ -49,7 +49,7 @@ public record Preemption(String node, List<PodInfo> victims, long broken) {
         NodeInfo[] nodes = cluster.nodes().inOrder();
         if ("Never".equals(pod.pod().getSpec().getPreemptionPolicy())
                 || !hasPodBelow(pod, nodes)
-                || isMakingRoom(pod, cluster)) {
+                || isMakingSpace(pod, cluster)) {
             return Optional.empty();
         }
         DisruptionBudgets known = budgets.get();
@@ -81,7 +81,7 @@ public record Preemption(String node, List<PodInfo> victims, long broken) {
     }
 
     /** Returns true while victims of an earlier choice are terminating; no more are chosen until then. */
-    public static boolean isMakingRoom(PodInfo pod, ClusterState cluster) {
+    public static boolean isMakingSpace(PodInfo pod, ClusterState cluster) {
         return pod.nominatedNode().flatMap(cluster.nodes()::find).stream()
                 .flatMap(node -> node.pods().stream())
                 .anyMatch(other -> other.priority() < pod.priority() && PodState.isDeleting(other.pod()));
@@ -92,7 +92,7 @@ public record Preemption(String node, List<PodInfo> victims, long broken) {
         if ("Never".equals(pod.pod().getSpec().getPreemptionPolicy())) {
             return "not eligible due to preemptionPolicy=Never.";
         }
-        if (isMakingRoom(pod, cluster)) {
+        if (isMakingSpace(pod, cluster)) {
             return "not eligible due to a terminating pod on the nominated node.";
         }
         Filters filters = new Filters(pod, cluster);

@@ -67,8 +67,8 @@ class AllocatorTest {
                 .map(results -> results.values().iterator().next());
     }
 
-    private static List<String> devices(String wish, ResourceClaim... others) {
-        return names(allocate(List.of(slice("s", 1, 1, "devices: [" + FOUR_CARDS + "]")), claim(wish), others));
+    private static List<String> devices(String request, ResourceClaim... others) {
+        return names(allocate(List.of(slice("s", 1, 1, "devices: [" + FOUR_CARDS + "]")), claim(request), others));
     }
 
     private static List<String> names(Optional<AllocationResult> result) {
@@ -108,8 +108,8 @@ class AllocatorTest {
     @Test
     void claimAboveTheDeviceLimitIsNotAllocated() {
         for (long count : List.of(33L, 1L << 40)) {
-            String wish = "requests: [{name: r, exactly: {deviceClassName: card, count: " + count + "}}]";
-            assertThat(allocate(List.of(cards(40)), claim(wish))).isEmpty();
+            String request = "requests: [{name: r, exactly: {deviceClassName: card, count: " + count + "}}]";
+            assertThat(allocate(List.of(cards(40)), claim(request))).isEmpty();
         }
     }
 

@@ -17,7 +17,7 @@ import javax.net.ssl.X509TrustManager;
 
 /** The kubelet's parsed configuration. Immutable. */
 public record KubeletConfig(
-        Identity identity, NodePaths paths, Network network, Images images, Limits limits, Door door) {
+        Identity identity, NodePaths paths, Network network, Images images, Limits limits, Listener listener) {
 
     /**
      * Identity of this node.
@@ -192,6 +192,6 @@ public record KubeletConfig(
     }
 
     /** The kubelet's HTTPS listener, which accepts only client certificates that {@code callers} trusts. */
-    public record Door(
+    public record Listener(
             String bindAddress, int port, int healthPort, X509ExtendedKeyManager keys, X509TrustManager callers) {}
 }

@@ -78,7 +78,7 @@ public final class DeviceManager implements AutoCloseable {
 
     private final DeviceAllocations holdings = new DeviceAllocations();
     private final Map<String, Thread> followers = new ConcurrentHashMap<>();
-    private @Nullable OnDemandSocket door;
+    private @Nullable OnDemandSocket listener;
     private @Nullable PluginServer registration;
 
     /** @param containers all containers in the runtime */
@@ -95,7 +95,7 @@ public final class DeviceManager implements AutoCloseable {
                 resources.addAll(Files.readAllLines(resourcesFile()));
             }
             removeSockets();
-            door = new OnDemandSocket(directory.resolve("kubelet.sock"), this::registration);
+            listener = new OnDemandSocket(directory.resolve("kubelet.sock"), this::registration);
         } catch (IOException | UncheckedIOException failure) {
             LOG.atError().setCause(failure).log("device plugins cannot register until the kubelet restarts");
         }
@@ -299,8 +299,8 @@ public final class DeviceManager implements AutoCloseable {
     @Override
     public synchronized void close() {
         followers.values().forEach(Thread::interrupt);
-        if (door != null) {
-            door.close();
+        if (listener != null) {
+            listener.close();
         }
         if (registration != null) {
             registration.close();

@@ -40,21 +40,21 @@ public final class ImageMirror implements AutoCloseable {
     private static final int NEVER = Integer.MAX_VALUE;
 
     private final PeerMirrors others;
-    private final HttpsServer door;
+    private final HttpsServer listener;
 
     /**
      * This node's identity towards other nodes.
      *
      * @param address the address at which they reach it
-     * @param door the server certificate and the trusted client CAs
+     * @param listener the server certificate and the trusted client CAs
      * @param identity the client certificate
      * @param serverAuthorities the server CAs in PEM, for containerd
      */
-    public record NodeIdentity(String address, Tls door, SSLContext identity, String serverAuthorities) {}
+    public record NodeIdentity(String address, Tls listener, SSLContext identity, String serverAuthorities) {}
 
-    private ImageMirror(PeerMirrors others, HttpsServer door) {
+    private ImageMirror(PeerMirrors others, HttpsServer listener) {
         this.others = others;
-        this.door = door;
+        this.listener = listener;
     }
 
     /**
@@ -84,9 +84,9 @@ public final class ImageMirror implements AutoCloseable {
                 NEVER);
         var endpoint =
                 new MirrorEndpoint(registries::isShared, new ImageContent(paths.containerdRoot(), records), peers);
-        var mirror = new ImageMirror(peers, new HttpsServer(config, self.door(), endpoint));
+        var mirror = new ImageMirror(peers, new HttpsServer(config, self.listener(), endpoint));
         try {
-            mirror.door.start();
+            mirror.listener.start();
             tellContainerd(self, paths, registries);
             LOG.atInfo().addKeyValue("port", PORT).log("the embedded registry is sharing images with other nodes");
             return Optional.of(mirror);
@@ -127,7 +127,7 @@ public final class ImageMirror implements AutoCloseable {
 
     @Override
     public void close() {
-        door.close();
+        listener.close();
         others.close();
     }
 }

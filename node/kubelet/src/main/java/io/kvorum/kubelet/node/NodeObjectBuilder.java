@@ -130,7 +130,7 @@ final class NodeObjectBuilder {
                                 : null)
                 .withVolumesInUse(health.volumesInUse())
                 .withNewDaemonEndpoints()
-                .withNewKubeletEndpoint(config.door().port())
+                .withNewKubeletEndpoint(config.listener().port())
                 .endDaemonEndpoints()
                 .withNewNodeInfo()
                 .withArchitecture(machine.architecture())

@@ -31,10 +31,10 @@ public final class OnDemandSocket implements AutoCloseable {
     /** Accepts the next connection. */
     @FunctionalInterface
     interface Acceptance {
-        SocketChannel next(ServerSocketChannel door) throws IOException;
+        SocketChannel next(ServerSocketChannel listener) throws IOException;
     }
 
-    private final ServerSocketChannel door;
+    private final ServerSocketChannel listener;
     private final Acceptance acceptance;
     private final Supplier<Path> server;
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -54,8 +54,8 @@ public final class OnDemandSocket implements AutoCloseable {
         try {
             Files.createDirectories(socket.getParent());
             Files.deleteIfExists(socket);
-            door = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            door.bind(UnixDomainSocketAddress.of(socket));
+            listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            listener.bind(UnixDomainSocketAddress.of(socket));
         } catch (IOException failure) {
             throw new UncheckedIOException("failed to listen on " + socket, failure);
         }
@@ -65,14 +65,14 @@ public final class OnDemandSocket implements AutoCloseable {
     /** Continues after a failed accept, for example when the process is out of file descriptors. */
     private void accept() {
         int failures = 0;
-        while (door.isOpen()) {
+        while (listener.isOpen()) {
             try {
-                SocketChannel client = acceptance.next(door);
+                SocketChannel client = acceptance.next(listener);
                 failures = 0;
                 Thread.ofVirtual().name("plugin-client").start(() -> connect(client));
             } catch (IOException failure) {
                 failures++;
-                if (!door.isOpen() || isClosedWithin(RETRY.after(failures), failure)) {
+                if (!listener.isOpen() || isClosedWithin(RETRY.after(failures), failure)) {
                     return;
                 }
             }
@@ -137,7 +137,7 @@ public final class OnDemandSocket implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        closeQuietly(door);
+        closeQuietly(listener);
         open.forEach(OnDemandSocket::closeQuietly);
     }
 }

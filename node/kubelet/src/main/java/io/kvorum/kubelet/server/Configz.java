@@ -21,9 +21,9 @@ final class Configz {
                 .put("enableServer", true)
                 .put("staticPodPath", config.paths().staticPods().toString())
                 .put("podLogsDir", config.paths().podLogs().toString())
-                .put("address", config.door().bindAddress())
-                .put("port", config.door().port())
-                .put("healthzPort", config.door().healthPort())
+                .put("address", config.listener().bindAddress())
+                .put("port", config.listener().port())
+                .put("healthzPort", config.listener().healthPort())
                 .put("healthzBindAddress", "127.0.0.1")
                 .put("clusterDomain", config.network().clusterDomain());
         settings.putArray("clusterDNS").add(config.network().podDnsAddress());

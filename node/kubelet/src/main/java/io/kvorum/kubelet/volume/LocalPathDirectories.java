@@ -68,7 +68,7 @@ public final class LocalPathDirectories {
         volume.requireNoLinks();
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             FileStore disk = Files.getFileStore(volume.root());
-            requireRoom(volume.root(), disk.getUsableSpace(), disk.getTotalSpace());
+            requireSpace(volume.root(), disk.getUsableSpace(), disk.getTotalSpace());
             Files.createDirectories(volume.parent());
             Files.createDirectory(directory);
         }
@@ -83,7 +83,7 @@ public final class LocalPathDirectories {
         }
     }
 
-    static void requireRoom(Path parent, long usableBytes, long totalBytes) throws IOException {
+    static void requireSpace(Path parent, long usableBytes, long totalBytes) throws IOException {
         if (usableBytes < totalBytes / 100 * KEPT_PERCENT) {
             throw new IOException("the disk of %s is nearly full: %d of %d MB are free; free some space there"
                     .formatted(parent, usableBytes >> 20, totalBytes >> 20));

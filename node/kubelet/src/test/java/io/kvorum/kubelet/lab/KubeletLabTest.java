@@ -54,7 +54,7 @@ class KubeletLabTest {
     static Path directory;
 
     private static LabHost host;
-    private static PlainHttpServer door;
+    private static PlainHttpServer listener;
     private static KubernetesClient client;
     private static HttpClient kubelet;
 
@@ -65,9 +65,9 @@ class KubeletLabTest {
         assumeTrue(obstacle.isEmpty(), "no lab here: " + obstacle);
         host = lab;
         host.up();
-        door = new PlainHttpServer(
+        listener = new PlainHttpServer(
                 HttpConfig.listeningOn(new InetSocketAddress(LabHost.TESTER, API_PORT)), new FakeApi());
-        door.start();
+        listener.start();
         client = new KubernetesClientBuilder()
                 .withConfig(new ConfigBuilder(Config.empty())
                         .withMasterUrl(apiUrl())
@@ -87,7 +87,7 @@ class KubeletLabTest {
     static void takeDown() {
         if (host != null) {
             host.close();
-            door.close();
+            listener.close();
         }
     }
 

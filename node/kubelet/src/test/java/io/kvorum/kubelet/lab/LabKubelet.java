@@ -43,7 +43,7 @@ public final class LabKubelet {
                         "10.43.0.10", "cluster.local", "10.42.0.0/16", "10.43.0.0/16", "/etc/resolv.conf"),
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
-                new KubeletConfig.Door(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)));
+                new KubeletConfig.Listener(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)));
     }
 
     public static void main(String[] arguments) throws Exception {

@@ -25,10 +25,10 @@ class ReadTimeoutStreamTest {
 
     @Test
     void aBodyBreaksOffWhenItsSenderFallsSilent() throws Exception {
-        try (var door = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var client = HttpClient.newHttpClient()) {
-            Thread.ofVirtual().start(() -> answerByHalf(door));
-            URI address = URI.create("http://127.0.0.1:" + door.getLocalPort() + "/");
+            Thread.ofVirtual().start(() -> answerByHalf(listener));
+            URI address = URI.create("http://127.0.0.1:" + listener.getLocalPort() + "/");
             InputStream answer = client.send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofInputStream())
                     .body();
 
@@ -39,8 +39,8 @@ class ReadTimeoutStreamTest {
         }
     }
 
-    private static void answerByHalf(ServerSocket door) {
-        try (Socket caller = door.accept()) {
+    private static void answerByHalf(ServerSocket listener) {
+        try (Socket caller = listener.accept()) {
             caller.getOutputStream()
                     .write("HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nhalf".getBytes(StandardCharsets.UTF_8));
             caller.getOutputStream().flush();

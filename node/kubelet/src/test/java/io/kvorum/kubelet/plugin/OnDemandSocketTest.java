@@ -18,11 +18,11 @@ class OnDemandSocketTest {
     @Test
     void acceptingContinuesAfterAFailure(@TempDir Path directory) {
         AtomicInteger failuresLeft = new AtomicInteger(2);
-        OnDemandSocket.Acceptance withoutDescriptors = door -> {
+        OnDemandSocket.Acceptance withoutDescriptors = listener -> {
             if (failuresLeft.getAndDecrement() > 0) {
                 throw new IOException("Too many open files");
             }
-            return door.accept();
+            return listener.accept();
         };
         Path behind = directory.resolve("behind.sock");
         Path front = directory.resolve("front.sock");

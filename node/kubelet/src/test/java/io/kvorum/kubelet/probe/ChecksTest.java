@@ -124,8 +124,8 @@ class ChecksTest {
     }
 
     /** Sends one byte at a time until the client disconnects. */
-    private static void trickle(ServerSocket door) {
-        try (Socket caller = door.accept()) {
+    private static void trickle(ServerSocket listener) {
+        try (Socket caller = listener.accept()) {
             while (true) {
                 caller.getOutputStream().write('H');
                 java.util.concurrent.locks.LockSupport.parkNanos(

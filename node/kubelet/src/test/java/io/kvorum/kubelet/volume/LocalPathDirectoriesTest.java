@@ -64,9 +64,9 @@ class LocalPathDirectoriesTest {
 
     @Test
     void noVolumeIsCreatedOnANearlyFullDisk() throws IOException {
-        LocalPathDirectories.requireRoom(Path.of("/data"), 6L << 30, 100L << 30);
+        LocalPathDirectories.requireSpace(Path.of("/data"), 6L << 30, 100L << 30);
 
-        assertThatThrownBy(() -> LocalPathDirectories.requireRoom(Path.of("/data"), 4L << 30, 100L << 30))
+        assertThatThrownBy(() -> LocalPathDirectories.requireSpace(Path.of("/data"), 4L << 30, 100L << 30))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("4096 of 102400 MB are free");
     }

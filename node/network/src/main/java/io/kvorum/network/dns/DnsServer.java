@@ -36,8 +36,8 @@ final class DnsServer implements AutoCloseable {
     private final ServerSocket connections;
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("dns-", 0).factory());
-    private final Semaphore questionRoom = new Semaphore(MAX_QUESTIONS);
-    private final Semaphore connectionRoom = new Semaphore(MAX_CONNECTIONS);
+    private final Semaphore questionSpace = new Semaphore(MAX_QUESTIONS);
+    private final Semaphore connectionSpace = new Semaphore(MAX_CONNECTIONS);
 
     private DnsServer(Responder responder, DatagramSocket datagrams, ServerSocket connections) {
         this.responder = responder;
@@ -86,20 +86,20 @@ final class DnsServer implements AutoCloseable {
                 continue;
             }
             byte[] question = Arrays.copyOf(packet.getData(), packet.getLength());
-            if (questionRoom.tryAcquire()) {
-                execute(questionRoom, () -> answer(question, packet));
+            if (questionSpace.tryAcquire()) {
+                execute(questionSpace, () -> answer(question, packet));
             }
         }
     }
 
-    private void execute(Semaphore room, Runnable task) {
+    private void execute(Semaphore space, Runnable task) {
         threads.execute(() -> {
             try {
                 task.run();
             } catch (RuntimeException failure) {
                 LOG.atWarn().setCause(failure).log("failed to answer a DNS query");
             } finally {
-                room.release();
+                space.release();
             }
         });
     }
@@ -118,8 +118,8 @@ final class DnsServer implements AutoCloseable {
         while (!connections.isClosed()) {
             try {
                 Socket socket = connections.accept();
-                if (connectionRoom.tryAcquire()) {
-                    execute(connectionRoom, () -> converse(socket));
+                if (connectionSpace.tryAcquire()) {
+                    execute(connectionSpace, () -> converse(socket));
                 } else {
                     socket.close();
                 }

@@ -34,7 +34,7 @@ final class Forwarder {
     private final InstantSource clock;
     private final AnswerCache cache;
     private final UpstreamExchange exchange;
-    private final Semaphore room = new Semaphore(MAX_AT_ONCE);
+    private final Semaphore space = new Semaphore(MAX_AT_ONCE);
     /** Bounded by the lines of resolv.conf in practice, cleared when it outgrows them. */
     private final Map<InetSocketAddress, Instant> silentSince = new ConcurrentHashMap<>();
 
@@ -53,14 +53,14 @@ final class Forwarder {
         if (known.isPresent()) {
             return known;
         }
-        if (!room.tryAcquire()) {
+        if (!space.tryAcquire()) {
             LOG.atWarn().addKeyValue("most", MAX_AT_ONCE).log("too many queries are waiting for upstream name servers");
             return Optional.empty();
         }
         try {
             return ask(query, transport);
         } finally {
-            room.release();
+            space.release();
         }
     }
 

@@ -29,7 +29,7 @@ final class HealthCheckListener implements AutoCloseable {
 
     private final ServerSocket socket;
     private final Supplier<HealthCheck> check;
-    private final Semaphore room = new Semaphore(MAX_CALLERS);
+    private final Semaphore space = new Semaphore(MAX_CALLERS);
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("health-check-", 0).factory());
 
@@ -43,7 +43,7 @@ final class HealthCheckListener implements AutoCloseable {
         while (!socket.isClosed()) {
             try {
                 Socket caller = socket.accept();
-                if (room.tryAcquire()) {
+                if (space.tryAcquire()) {
                     threads.execute(() -> answer(caller));
                 } else {
                     caller.close();
@@ -67,7 +67,7 @@ final class HealthCheckListener implements AutoCloseable {
         } catch (IOException gone) {
             LOG.atTrace().log("a health check connection closed early");
         } finally {
-            room.release();
+            space.release();
         }
     }
 

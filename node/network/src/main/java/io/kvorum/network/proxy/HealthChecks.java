@@ -16,7 +16,7 @@ final class HealthChecks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
     private final String address;
-    private final SortedMap<Integer, HealthCheckListener> doors = new TreeMap<>();
+    private final SortedMap<Integer, HealthCheckListener> listeners = new TreeMap<>();
     /** One entry per listener. */
     private final Map<Integer, HealthCheck> current = new ConcurrentHashMap<>();
 
@@ -27,7 +27,7 @@ final class HealthChecks implements AutoCloseable {
     void serve(SortedMap<Integer, HealthCheck> wanted) {
         current.putAll(wanted);
         Iterator<Map.Entry<Integer, HealthCheckListener>> known =
-                doors.entrySet().iterator();
+                listeners.entrySet().iterator();
         while (known.hasNext()) {
             Map.Entry<Integer, HealthCheckListener> each = known.next();
             if (!wanted.containsKey(each.getKey())) {
@@ -36,7 +36,7 @@ final class HealthChecks implements AutoCloseable {
                 current.remove(each.getKey());
             }
         }
-        wanted.keySet().stream().filter(port -> !doors.containsKey(port)).forEach(this::open);
+        wanted.keySet().stream().filter(port -> !listeners.containsKey(port)).forEach(this::open);
     }
 
     private void open(int port) {
@@ -44,7 +44,7 @@ final class HealthChecks implements AutoCloseable {
             ServerSocket socket = new ServerSocket();
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address, port));
-            doors.put(
+            listeners.put(
                     port,
                     new HealthCheckListener(socket, () -> current.getOrDefault(port, new HealthCheck("", "", 0))));
         } catch (IOException taken) {
@@ -57,7 +57,7 @@ final class HealthChecks implements AutoCloseable {
 
     @Override
     public void close() {
-        doors.values().forEach(HealthCheckListener::close);
-        doors.clear();
+        listeners.values().forEach(HealthCheckListener::close);
+        listeners.clear();
     }
 }

@@ -74,17 +74,17 @@ final class NftTableBuilder {
         for (String protocol : List.of("tcp", "udp")) {
             chains.put("dns-" + protocol, List.of("meta l4proto " + protocol + " dnat to " + target));
         }
-        dns.doors().forEach(door -> addresses.put(door, "goto dns-" + (door.contains("udp") ? "udp" : "tcp")));
+        dns.listeners().forEach(listener -> addresses.put(listener, "goto dns-" + (listener.contains("udp") ? "udp" : "tcp")));
     }
 
     private void add(ServicePortRules rule) {
         String id = id(rule.name());
-        String door = rule.door(rule.clusterAddress());
-        if (!addresses.containsKey(door)) {
+        String listener = rule.listener(rule.clusterAddress());
+        if (!addresses.containsKey(listener)) {
             if (rule.internalBackends().isEmpty()) {
-                rejections.put(door, rule.backends().isEmpty() ? REFUSE : "drop");
+                rejections.put(listener, rule.backends().isEmpty() ? REFUSE : "drop");
             } else {
-                addresses.put(door, "goto in-" + id);
+                addresses.put(listener, "goto in-" + id);
                 chains.put("in-" + id, forCluster(rule, rule.internalBackends(), id));
             }
         }
@@ -126,7 +126,7 @@ final class NftTableBuilder {
 
     private void leadOutside(ServicePortRules rule, String id) {
         ServicePortRules.Outside outside = rule.outside();
-        outside.externalAddresses().forEach(each -> addresses.putIfAbsent(rule.door(each), "goto out-" + id));
+        outside.externalAddresses().forEach(each -> addresses.putIfAbsent(rule.listener(each), "goto out-" + id));
         outside.nodePort().ifPresent(port -> nodePorts.putIfAbsent(nodePort(rule, port), "goto out-" + id));
         String balanced = "goto out-" + id;
         if (!outside.sourceRanges().isEmpty() && !outside.balancerAddresses().isEmpty()) {
@@ -138,7 +138,7 @@ final class NftTableBuilder {
             boolean isOwn = each.equals(config.nodeAddress())
                     || config.externalAddresses().contains(each);
             if (!isOwn || scope.allows(each)) {
-                addresses.putIfAbsent(rule.door(each), balanced);
+                addresses.putIfAbsent(rule.listener(each), balanced);
             }
             if (isOwn) {
                 balancerPorts.putIfAbsent(nodePort(rule, rule.port()), balanced);
@@ -152,8 +152,8 @@ final class NftTableBuilder {
      */
     private void rejectOutside(ServicePortRules rule, String verdict) {
         ServicePortRules.Outside outside = rule.outside();
-        outside.externalAddresses().forEach(each -> rejections.putIfAbsent(rule.door(each), verdict));
-        outside.balancerAddresses().forEach(each -> rejections.putIfAbsent(rule.door(each), verdict));
+        outside.externalAddresses().forEach(each -> rejections.putIfAbsent(rule.listener(each), verdict));
+        outside.balancerAddresses().forEach(each -> rejections.putIfAbsent(rule.listener(each), verdict));
         outside.nodePort().ifPresent(port -> nodePortRejections.putIfAbsent(nodePort(rule, port), verdict));
     }
 

@@ -53,8 +53,8 @@ final class NodeProber implements AutoCloseable {
         this.changed = changed;
         try {
             this.selector = Selector.open();
-        } catch (IOException noRoom) {
-            throw new UncheckedIOException("failed to start the node reachability checks", noRoom);
+        } catch (IOException noSpace) {
+            throw new UncheckedIOException("failed to start the node reachability checks", noSpace);
         }
         Thread.ofPlatform().name("node-checks").daemon().start(this::run);
     }
@@ -137,8 +137,8 @@ final class NodeProber implements AutoCloseable {
             channel.setOption(StandardSocketOptions.SO_LINGER, 0); // Leaves no state in the kernel.
             SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, new Question(node, now));
             hear(key, () -> channel.connect(node.address()));
-        } catch (IOException noRoom) {
-            LOG.atDebug().setCause(noRoom).log("failed to start a node reachability check");
+        } catch (IOException noSpace) {
+            LOG.atDebug().setCause(noSpace).log("failed to start a node reachability check");
         }
     }
 

@@ -36,7 +36,7 @@ public record ProxyConfig(
     public record ClusterDns(String serviceAddress, String localAddress, int localPort) {
         static final int PORT = 53;
 
-        List<String> doors() {
+        List<String> listeners() {
             return List.of(serviceAddress + " . tcp . " + PORT, serviceAddress + " . udp . " + PORT);
         }
     }

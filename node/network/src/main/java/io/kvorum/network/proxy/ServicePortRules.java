@@ -54,7 +54,7 @@ record ServicePortRules(
     }
 
     /** The key of the address map for this address. */
-    String door(String address) {
+    String listener(String address) {
         return address + " . " + protocol + " . " + port;
     }
 

@@ -49,9 +49,9 @@ class PolicyFigures {
     /** Accepts a connection and waits for the client to close it. */
     static final class Called {
         public static void main(String[] arguments) throws IOException {
-            try (var door = new ServerSocket(PORT, 1000)) {
+            try (var listener = new ServerSocket(PORT, 1000)) {
                 while (true) {
-                    try (Socket caller = door.accept()) {
+                    try (Socket caller = listener.accept()) {
                         caller.getInputStream().read();
                     } catch (IOException hungUp) {
                         // Expected.

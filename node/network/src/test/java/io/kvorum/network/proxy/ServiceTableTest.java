@@ -43,7 +43,7 @@ class ServiceTableTest {
             .endStatus()
             .build();
 
-    private static List<String> doors(List<String> externalAddresses) {
+    private static List<String> listeners(List<String> externalAddresses) {
         var node = new ProxyConfig("till", "10.0.0.9", externalAddresses, "10.42.0.0/16", Optional.empty());
         return new ServiceTable(node, Optional.empty(), endpoint -> true)
                 .rules(List.of(WEB), List.of(), _ -> {})
@@ -66,8 +66,8 @@ class ServiceTableTest {
 
     @Test
     void trafficThatARouterTranslatesToTheNodeAddressIsServed() {
-        assertThat(doors(List.of("203.0.113.9"))).containsExactly("10.43.0.7", "203.0.113.9", "10.0.0.9");
-        assertThat(doors(List.of())).containsExactly("10.43.0.7", "203.0.113.9");
+        assertThat(listeners(List.of("203.0.113.9"))).containsExactly("10.43.0.7", "203.0.113.9", "10.0.0.9");
+        assertThat(listeners(List.of())).containsExactly("10.43.0.7", "203.0.113.9");
     }
 
     private static Endpoint pod(String address, String node, boolean isReady) {

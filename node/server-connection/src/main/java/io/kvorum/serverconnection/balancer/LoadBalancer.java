@@ -43,7 +43,7 @@ public final class LoadBalancer implements AutoCloseable {
 
     private final Set<ProxiedConnection> passages = ConcurrentHashMap.newKeySet();
     private final Semaphore slots;
-    private final ServerSocket door;
+    private final ServerSocket listener;
     private volatile boolean closed;
 
     /** A server and its health state, for display. */
@@ -59,7 +59,7 @@ public final class LoadBalancer implements AutoCloseable {
         this.original = ServerAddress.of(URI.create(config.serverUrl()));
         this.list = new ServerList(config.file(), config.serverUrl());
         this.slots = new Semaphore(config.maxConnections());
-        this.door = bound(config.listen());
+        this.listener = bound(config.listen());
     }
 
     private static ServerSocket bound(InetSocketAddress listen) {
@@ -87,7 +87,7 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     public InetSocketAddress address() {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), door.getLocalPort());
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.getLocalPort());
     }
 
     /** Sets the cluster's current servers. An empty list is ignored. */
@@ -190,7 +190,7 @@ public final class LoadBalancer implements AutoCloseable {
     private void accept() {
         while (!closed) {
             try {
-                Socket client = door.accept();
+                Socket client = listener.accept();
                 if (slots.tryAcquire()) {
                     Thread.ofVirtual().name("balancer-passage").start(() -> carry(client));
                 } else {
@@ -230,7 +230,7 @@ public final class LoadBalancer implements AutoCloseable {
             upstreams.clear();
         }
         try {
-            door.close();
+            listener.close();
         } catch (IOException failure) {
             LOG.atDebug().setCause(failure).log("failed to close the load balancer's listener");
         }

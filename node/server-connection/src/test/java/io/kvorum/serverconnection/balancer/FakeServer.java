@@ -16,13 +16,13 @@ final class FakeServer implements HealthCheck, AutoCloseable {
     private final String name;
     private final int port;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
-    private volatile ServerSocket door;
+    private volatile ServerSocket listener;
     private volatile boolean hung;
 
     FakeServer(String name) {
         this.name = name;
-        this.door = open(0);
-        this.port = door.getLocalPort();
+        this.listener = open(0);
+        this.port = listener.getLocalPort();
     }
 
     private ServerSocket open(int wanted) {
@@ -74,7 +74,7 @@ final class FakeServer implements HealthCheck, AutoCloseable {
     /** Closes the listener and all connections. */
     void die() {
         try {
-            door.close();
+            listener.close();
             for (Socket connection : connections) {
                 connection.close();
             }
@@ -90,14 +90,14 @@ final class FakeServer implements HealthCheck, AutoCloseable {
 
     void comeBack() {
         hung = false;
-        if (door.isClosed()) {
-            door = open(port);
+        if (listener.isClosed()) {
+            listener = open(port);
         }
     }
 
     @Override
     public boolean isServing(ServerAddress server) {
-        return server.equals(address()) && !hung && !door.isClosed();
+        return server.equals(address()) && !hung && !listener.isClosed();
     }
 
     @Override

@@ -13,7 +13,7 @@ public final class ByteWriter {
     }
 
     void octet(int value) {
-        room(1);
+        space(1);
         target[length++] = (byte) value;
     }
 
@@ -38,12 +38,12 @@ public final class ByteWriter {
 
     void bytes(Bytes value) {
         number(value.length());
-        room(value.length());
+        space(value.length());
         value.copyTo(target, length);
         length += value.length();
     }
 
-    private void room(int bytes) {
+    private void space(int bytes) {
         if (length + bytes > target.length) {
             target = Arrays.copyOf(target, Math.max(target.length * 2, length + bytes));
         }

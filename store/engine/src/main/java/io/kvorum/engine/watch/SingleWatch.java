@@ -27,7 +27,7 @@ public final class SingleWatch implements WatchStream, WatchSignal {
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasSpace() {
         return true;
     }
 

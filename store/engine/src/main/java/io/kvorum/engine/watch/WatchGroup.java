@@ -67,7 +67,7 @@ public final class WatchGroup<T> implements Watches<T> {
         }
 
         @Override
-        public boolean hasRoom() {
+        public boolean hasSpace() {
             return waitingEvents < MAX_WAITING_EVENTS;
         }
 

@@ -5,7 +5,7 @@ interface WatchSignal {
     void ring();
 
     /** Returns true if one more event may be queued. Otherwise the watch must read it from the history. */
-    boolean hasRoom();
+    boolean hasSpace();
 
     /** Adjusts the number of queued events; the argument may be negative. */
     void grew(int events);

@@ -76,7 +76,7 @@ final class Watcher {
         if (isLagging || revision.value() < next) {
             return;
         }
-        if (waiting.size() >= MAX_WAITING_EVENTS || waitingBytes >= MAX_WAITING_BYTES || !inbox.hasRoom()) {
+        if (waiting.size() >= MAX_WAITING_EVENTS || waitingBytes >= MAX_WAITING_BYTES || !inbox.hasSpace()) {
             lagFrom(
                     waiting.isEmpty()
                             ? revision.value()

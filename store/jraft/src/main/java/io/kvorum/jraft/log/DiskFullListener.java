@@ -7,21 +7,21 @@ public interface DiskFullListener {
     /** Does not wait for space, so the log rejects further writes. */
     DiskFullListener NONE = new DiskFullListener() {
         @Override
-        public boolean waitForRoom(IOException shortage) {
+        public boolean waitForSpace(IOException shortage) {
             return false;
         }
 
         @Override
-        public void roomAgain() {
+        public void spaceAgain() {
             // Nothing was waiting.
         }
     };
 
     /** Waits briefly. Returns true if the write should be retried. */
-    boolean waitForRoom(IOException shortage);
+    boolean waitForSpace(IOException shortage);
 
     /** Called when there is free space again. */
-    void roomAgain();
+    void spaceAgain();
 
     /** A write that leaves no partial data when the disk is full. */
     interface Write<T> {
@@ -37,14 +37,14 @@ public interface DiskFullListener {
                     return write.run();
                 } catch (IOException e) {
                     isShort |= isShortage(e);
-                    if (!isShortage(e) || !waitForRoom(e)) {
+                    if (!isShortage(e) || !waitForSpace(e)) {
                         throw e;
                     }
                 }
             }
         } finally {
             if (isShort) {
-                roomAgain(); // also after an interrupt; another writer that still waits reports the shortage again
+                spaceAgain(); // also after an interrupt; another writer that still waits reports the shortage again
             }
         }
     }

@@ -115,7 +115,7 @@ final class Segment implements Closeable {
     }
 
     /** Allocates space after the last record. May be retried after a failure. */
-    void makeRoom(int size, int preallocateBytes) throws IOException {
+    void makeSpace(int size, int preallocateBytes) throws IOException {
         if (end + size > allocated) {
             try {
                 allocate(end + size, preallocateBytes);

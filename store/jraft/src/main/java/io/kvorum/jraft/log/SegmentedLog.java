@@ -171,7 +171,7 @@ public final class SegmentedLog implements Closeable {
             // Space is allocated before any entry is written, so a full disk leaves the log unchanged.
             Segment segment = watch.retry(() -> {
                 Segment last = segmentForNextBatch();
-                last.makeRoom(bytes.remaining(), sizes.preallocateBytes());
+                last.makeSpace(bytes.remaining(), sizes.preallocateBytes());
                 return last;
             });
             segment.write(bytes);

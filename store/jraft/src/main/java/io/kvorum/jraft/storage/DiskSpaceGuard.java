@@ -106,7 +106,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
     }
 
     @Override
-    public boolean waitForRoom(IOException failure) {
+    public boolean waitForSpace(IOException failure) {
         reportShortage(failure);
         onShortage.run();
         try {
@@ -135,18 +135,18 @@ public final class DiskSpaceGuard implements DiskFullListener {
     }
 
     @Override
-    public void roomAgain() {
+    public void spaceAgain() {
         shortage = null;
         LOG.atInfo().addKeyValue("folder", directory).log("disk space for the Raft log is available again");
         keepReserve();
     }
 
-    public boolean isRoomForSnapshot() {
+    public boolean isSpaceForSnapshot() {
         return shortage == null && usable() > SNAPSHOT_BYTES;
     }
 
     /** Waits until the leader's snapshot fits on the disk alongside this member's state. Returns false on timeout. */
-    public boolean awaitRoomForState(long bytes) throws InterruptedException {
+    public boolean awaitSpaceForState(long bytes) throws InterruptedException {
         try {
             return awaitFreeSpace(bytes, Deadline.in(STATE_WAIT));
         } finally {
@@ -175,7 +175,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
     }
 
     /** Called before term and vote are written down. */
-    void makeRoomForVote() {
+    void makeSpaceForVote() {
         if (usable() < VOTE_BYTES) {
             try {
                 Files.deleteIfExists(reserve);

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 /** Creates the storage of one member: its log, its snapshots, and its term and vote file. */
-public record MemberServices(LogFiles log, SnapshotDirectory.Transfers transfers, DiskSpaceGuard room)
+public record MemberServices(LogFiles log, SnapshotDirectory.Transfers transfers, DiskSpaceGuard space)
         implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
@@ -19,12 +19,12 @@ public record MemberServices(LogFiles log, SnapshotDirectory.Transfers transfers
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new SnapshotDirectory(options.getSnapshotUri(), options.getRaftOptions(), room, transfers);
+        return new SnapshotDirectory(options.getSnapshotUri(), options.getRaftOptions(), space, transfers);
     }
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new VoteFile(uri, room);
+        return new VoteFile(uri, space);
     }
 
     /** Required by JRaft, although only its own log storages use it. */

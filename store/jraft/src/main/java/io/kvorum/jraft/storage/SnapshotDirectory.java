@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotDirectory extends LocalSnapshotStorage {
     private final RaftOptions options;
-    private final DiskSpaceGuard room;
+    private final DiskSpaceGuard space;
     private final Transfers transfers;
 
     public record Transfers(Endpoint self, OutgoingState outgoing, IncomingState incoming) {}
 
-    SnapshotDirectory(String path, RaftOptions options, DiskSpaceGuard room, Transfers transfers) {
+    SnapshotDirectory(String path, RaftOptions options, DiskSpaceGuard space, Transfers transfers) {
         super(path, "", options);
         this.options = options;
-        this.room = room;
+        this.space = space;
         this.transfers = transfers;
     }
 
@@ -49,7 +49,7 @@ public final class SnapshotDirectory extends LocalSnapshotStorage {
         if (made == null) {
             return null;
         }
-        var files = new SnapshotFiles(made.getPath(), this, options, room);
+        var files = new SnapshotFiles(made.getPath(), this, options, space);
         return files.init(null) ? files : null;
     }
 

@@ -8,15 +8,15 @@ import java.io.IOException;
 
 /** A snapshot that is being written. Waits when the disk is full, because JRaft would stop the member. Not thread-safe. */
 final class SnapshotFiles extends LocalSnapshotWriter {
-    private final DiskFullListener room;
+    private final DiskFullListener space;
 
-    SnapshotFiles(String directory, LocalSnapshotStorage storage, RaftOptions options, DiskFullListener room) {
+    SnapshotFiles(String directory, LocalSnapshotStorage storage, RaftOptions options, DiskFullListener space) {
         super(directory, storage, options);
-        this.room = room;
+        this.space = space;
     }
 
     @Override
     public boolean sync() throws IOException {
-        return room.retry(super::sync);
+        return space.retry(super::sync);
     }
 }

@@ -28,15 +28,15 @@ final class VoteFile implements RaftMetaStorage {
     private static final int CHECKSUM_FIELD = 15;
 
     private final Path file;
-    private final DiskSpaceGuard room;
+    private final DiskSpaceGuard space;
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
     private boolean isSaved = true;
 
-    VoteFile(String directory, DiskSpaceGuard room) {
+    VoteFile(String directory, DiskSpaceGuard space) {
         this.file = Path.of(directory, NAME);
-        this.room = room;
-        room.whenVoteIsRetried(this::retry);
+        this.space = space;
+        space.whenVoteIsRetried(this::retry);
     }
 
     @Override
@@ -95,7 +95,7 @@ final class VoteFile implements RaftMetaStorage {
     }
 
     private boolean save() {
-        room.makeRoomForVote();
+        space.makeSpaceForVote();
         try {
             var sum = UnknownFieldSet.Field.newBuilder()
                     .addFixed32(checksum(term, votedFor.toString()))
@@ -111,9 +111,9 @@ final class VoteFile implements RaftMetaStorage {
                 throw new IOException("the file could not be replaced");
             }
             isSaved = true;
-            room.voteWritten();
+            space.voteWritten();
         } catch (IOException e) {
-            room.voteNotWritten(file, e);
+            space.voteNotWritten(file, e);
         }
         return isSaved;
     }

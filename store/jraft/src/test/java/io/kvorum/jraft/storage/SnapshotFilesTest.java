@@ -18,16 +18,16 @@ class SnapshotFilesTest {
     void interruptedWaitForSpaceDoesNotLeaveTheDiskReportedAsFull(@TempDir Path directory) throws Exception {
         Files.createSymbolicLink(directory.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE + ".tmp"), Path.of("/dev/full"));
         try (var timers = Executors.newSingleThreadScheduledExecutor()) {
-            var room =
+            var space =
                     new DiskSpaceGuard(directory, () -> Thread.currentThread().interrupt(), timers);
             var options = new RaftOptions();
             var storage = new LocalSnapshotStorage(directory.toString(), "", options);
-            var files = new SnapshotFiles(directory.toString(), storage, options, room);
+            var files = new SnapshotFiles(directory.toString(), storage, options, space);
 
             assertThatThrownBy(files::sync).isInstanceOf(IOException.class).hasMessageContaining("No space left");
 
             assertThat(Thread.interrupted()).isTrue();
-            assertThat(room.shortage()).isEmpty();
+            assertThat(space.shortage()).isEmpty();
         }
     }
 }

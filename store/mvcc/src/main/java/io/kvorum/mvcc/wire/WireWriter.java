@@ -30,7 +30,7 @@ public final class WireWriter {
         if (!value.isEmpty()) {
             varint(((long) field << 3) | LENGTH_DELIMITED);
             varint(value.length());
-            room(value.length());
+            space(value.length());
             value.copyTo(target, length);
             length += value.length();
         }
@@ -47,7 +47,7 @@ public final class WireWriter {
     }
 
     private void varint(long value) {
-        room(10);
+        space(10);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             target[length++] = (byte) ((rest & 0x7f) | 0x80);
@@ -56,7 +56,7 @@ public final class WireWriter {
         target[length++] = (byte) rest;
     }
 
-    private void room(int bytes) {
+    private void space(int bytes) {
         if (length + bytes > target.length) {
             target = Arrays.copyOf(target, Math.max(target.length * 2, length + bytes));
         }

@@ -45,7 +45,7 @@ final class PageSink {
         long data = Layout.HEADER + (long) entries.size() * Layout.ELEMENT;
         long element = Layout.HEADER;
         for (Entry entry : entries) {
-            room(Layout.ELEMENT);
+            space(Layout.ELEMENT);
             buffer.putInt(entry.flags())
                     .putInt((int) (data - element))
                     .putInt(entry.key().length())
@@ -66,7 +66,7 @@ final class PageSink {
         long data = Layout.HEADER + (long) children.size() * Layout.ELEMENT;
         long element = Layout.HEADER;
         for (Child child : children) {
-            room(Layout.ELEMENT);
+            space(Layout.ELEMENT);
             buffer.putInt((int) (data - element)).putInt(child.key().length()).putLong(child.page());
             element += Layout.ELEMENT;
             data += child.key().length();
@@ -100,7 +100,7 @@ final class PageSink {
     /** @return the size of this page in bytes, including its overflow pages */
     private long begin(int flags, int count, long contentBytes) throws IOException {
         long pages = (contentBytes + pageSize - 1) / pageSize;
-        room(Layout.HEADER);
+        space(Layout.HEADER);
         buffer.putLong(nextPage).putShort((short) flags).putShort((short) count).putInt((int) (pages - 1));
         return pages * pageSize;
     }
@@ -115,7 +115,7 @@ final class PageSink {
     private void pad(long bytes) throws IOException {
         long left = bytes;
         while (left > 0) {
-            room(1);
+            space(1);
             int some = (int) Math.min(left, buffer.remaining());
             Arrays.fill(array, buffer.position(), buffer.position() + some, (byte) 0);
             buffer.position(buffer.position() + some);
@@ -126,7 +126,7 @@ final class PageSink {
     private void put(Bytes bytes) throws IOException {
         int done = 0;
         while (done < bytes.length()) {
-            room(1);
+            space(1);
             int some = Math.min(bytes.length() - done, buffer.remaining());
             bytes.slice(done, done + some).copyTo(array, buffer.position());
             buffer.position(buffer.position() + some);
@@ -134,7 +134,7 @@ final class PageSink {
         }
     }
 
-    private void room(int bytes) throws IOException {
+    private void space(int bytes) throws IOException {
         if (buffer.remaining() < bytes) {
             flush();
         }

@@ -98,11 +98,11 @@ final class Pages {
         }
         boolean isLong = extent.count() == Layout.LONG_COUNT;
         long start = extent.fromByte() + Layout.HEADER + (isLong ? Long.BYTES : 0);
-        long room = (extent.toByte() - start) / Long.BYTES;
+        long space = (extent.toByte() - start) / Long.BYTES;
         try {
             long count = isLong ? longAt(start - Long.BYTES) : extent.count();
-            if (count < 0 || count > room) {
-                throw damaged(extent, "the freelist declares %d pages but has space for %d".formatted(count, room));
+            if (count < 0 || count > space) {
+                throw damaged(extent, "the freelist declares %d pages but has space for %d".formatted(count, space));
             }
             for (long done = 0; done < count; done += 512) {
                 int some = (int) Math.min(512, count - done);

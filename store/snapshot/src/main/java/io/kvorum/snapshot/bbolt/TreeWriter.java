@@ -48,9 +48,9 @@ final class TreeWriter {
 
     private boolean isFullFor(Entry next) {
         int pageSize = sink.pageSize();
-        long room = (leafBytes + pageSize - 1) / pageSize * pageSize;
-        boolean isFilled = (room - leafBytes) * 10 <= room;
-        return leafBytes + next.bytes() > room && (isFilled || leafBytes + next.bytes() > MAX_LEAF_BYTES);
+        long space = (leafBytes + pageSize - 1) / pageSize * pageSize;
+        boolean isFilled = (space - leafBytes) * 10 <= space;
+        return leafBytes + next.bytes() > space && (isFilled || leafBytes + next.bytes() > MAX_LEAF_BYTES);
     }
 
     private void flushLeaf() throws IOException {

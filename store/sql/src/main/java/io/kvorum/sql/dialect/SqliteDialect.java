@@ -161,7 +161,7 @@ public class SqliteDialect implements Dialect {
     /** Needs up to three times the size of the data, on a disk that pods may also write to. */
     private void copy(Connection connection, Statement statement) throws SQLException {
         long bytes = usedBytes(connection);
-        if (roomBytes() < 3 * bytes) {
+        if (spaceBytes() < 3 * bytes) {
             throw new SQLException("its disk has no space for a copy of %d MiB".formatted(bytes >> 20));
         }
         LOG.atInfo()
@@ -179,7 +179,7 @@ public class SqliteDialect implements Dialect {
         statement.execute("VACUUM");
     }
 
-    public long roomBytes() {
+    public long spaceBytes() {
         return file.toFile().getUsableSpace();
     }
 

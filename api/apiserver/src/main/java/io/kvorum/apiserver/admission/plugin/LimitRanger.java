@@ -108,7 +108,7 @@ public final class LimitRanger implements AdmissionPlugin {
             limits(request, "Pod")
                     .forEach(limit -> complaints.addAll(
                             limit.complaints(PodResources.requests(spec), PodResources.limits(spec))));
-        } else if (isNewWishOfClaim(request)) {
+        } else if (isNewRequestOfClaim(request)) {
             JsonNode spec = AdmissionRequests.object(request).path("spec");
             limits(request, "PersistentVolumeClaim")
                     .forEach(limit -> complaints.addAll(limit.complaints(PodResources.of(spec, "requests"), null)));
@@ -126,7 +126,7 @@ public final class LimitRanger implements AdmissionPlugin {
     }
 
     /** A claim with unchanged requests must stay updatable under limits that were added later. */
-    private static boolean isNewWishOfClaim(AdmissionRequest request) {
+    private static boolean isNewRequestOfClaim(AdmissionRequest request) {
         return AdmissionRequests.isNew(request, KnownResources.VOLUME_CLAIMS)
                 || (request.operation() == Operation.UPDATE
                         && AdmissionRequests.is(request, KnownResources.VOLUME_CLAIMS)

@@ -76,7 +76,7 @@ final class MutatingWebhooks implements AdmissionPlugin {
         if (isChanged) {
             again.changed();
         }
-        if (webhook.wishesToSeeChanges()) {
+        if (webhook.wantsToSeeChanges()) {
             again.saw(webhook.id());
         }
     }

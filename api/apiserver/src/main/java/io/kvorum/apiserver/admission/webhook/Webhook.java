@@ -78,7 +78,7 @@ final class Webhook {
         return List.of("None", "NoneOnDryRun").contains(Tree.text(tree, "sideEffects"));
     }
 
-    boolean wishesToSeeChanges() {
+    boolean wantsToSeeChanges() {
         return Tree.text(tree, "reinvocationPolicy").equals("IfNeeded");
     }
 

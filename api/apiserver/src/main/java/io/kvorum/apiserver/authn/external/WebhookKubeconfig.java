@@ -87,11 +87,11 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
             return Trust.clientContext(new InsecureTrustManager(), identity);
         }
         if (!authorities.isEmpty()) {
-            List<X509Certificate> believed = Pem.certificatesIn(authorities);
-            if (believed.isEmpty()) {
+            List<X509Certificate> trusted = Pem.certificatesIn(authorities);
+            if (trusted.isEmpty()) {
                 throw new IllegalArgumentException("clusters[].cluster.certificate-authority contains no certificate");
             }
-            return Trust.clientContext(believed, identity);
+            return Trust.clientContext(trusted, identity);
         }
         if (identity != null) {
             throw new IllegalArgumentException("a client certificate needs clusters[].cluster.certificate-authority");

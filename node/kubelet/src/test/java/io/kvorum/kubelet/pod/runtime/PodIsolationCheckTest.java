@@ -18,9 +18,9 @@ class PodIsolationCheckTest {
     private boolean hasSeLinux;
     private boolean keepsToGivenGroups;
 
-    private static Pod pod(Consumer<PodSpec> wish) {
+    private static Pod pod(Consumer<PodSpec> request) {
         Pod pod = new PodFixture().init("prepare").main("main").pod();
-        wish.accept(pod.getSpec());
+        request.accept(pod.getSpec());
         return pod;
     }
 
