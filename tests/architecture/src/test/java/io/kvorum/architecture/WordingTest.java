@@ -8,36 +8,62 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Rejects words for which Kubernetes has a standard term, in the scripts that users run. */
+/** Rejects words for which Kubernetes has a standard term, in the documentation and in everything that users read. */
 class WordingTest {
     /** A word that is part of a flag, path or identifier does not count, and neither does K3s's term "S3 folder". */
-    private static final Pattern NONSTANDARD = Pattern.compile(
-            "(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
-                    + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|processors?|node agents?|change[sd]? over|will do)(?![-\\w/=(])");
+    private static final Pattern NONSTANDARD = Pattern.compile("(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
+            + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|(?<!\\(R\\) )processors?|node agents?|change[sd]? over|will do)(?![-\\w/=(])");
 
-    private static Stream<String> findings(String path, String text) {
-        return NONSTANDARD.matcher(text).results().map(found -> path + ": " + found.group(1));
+    private static final Pattern QUESTION = Pattern.compile(
+            "(?m)^/\\*\\*[\\s*]*+((?:What|Who|Whoever|Whether|How|Where|When|Which|Why) \\S+)");
+
+    private static final List<TextFile> SOURCES = Repository.productSources();
+
+    private static Stream<String> findings(Pattern pattern, String path, String text) {
+        return pattern.matcher(text).results().map(found -> path + ": " + found.group(1));
     }
 
-    private static List<String> findingsIn(String... paths) {
+    private static List<String> findingsIn(String suffix, String... paths) {
         List<TextFile> files = Stream.of(paths)
-                .flatMap(path -> Repository.files(path, "").stream())
+                .flatMap(path -> Repository.files(path, suffix).stream())
                 .toList();
         assertThat(files).hasSizeGreaterThan(paths.length);
         return files.stream()
-                .flatMap(file -> findings(file.path(), file.text()))
+                .flatMap(file -> findings(NONSTANDARD, file.path(), file.text()))
                 .toList();
     }
 
     @Test
     void theGuardFindsWordsButNotFlags() {
-        assertThat(findings("page", "Open the folder anew. Set --etcd-s3-folder to the S3 folder."))
+        assertThat(findings(NONSTANDARD, "page", "Open the folder anew. Set --etcd-s3-folder to the S3 folder."))
                 .containsExactly("page: folder", "page: anew");
     }
 
     @Test
+    void documentationUsesStandardTerms() {
+        assertThat(findingsIn(".md", "README.md", "CONTRIBUTING.md", "SECURITY.md", "docs", "examples", "tests/bench/README.md", "tests/bench/results"))
+                .isEmpty();
+    }
+
+    @Test
     void scriptsThatUsersRunUseStandardTerms() {
-        assertThat(findingsIn("quickstart", "check", "dev", "dist/install", "dist/launcher"))
+        assertThat(findingsIn("", "quickstart", "check", "dev", "dist/install", "dist/launcher"))
+                .isEmpty();
+    }
+
+    @Test
+    void messagesAndHelpUseStandardTerms() {
+        assertThat(SOURCES).hasSizeGreaterThan(1000);
+        assertThat(SOURCES.stream()
+                        .flatMap(file -> file.literals().stream()
+                                .filter(literal -> literal.contains(" "))
+                                .flatMap(literal -> findings(NONSTANDARD, file.path(), literal))))
+                .isEmpty();
+    }
+
+    @Test
+    void noClassCommentBeginsWithAQuestionWord() {
+        assertThat(SOURCES.stream().flatMap(file -> findings(QUESTION, file.path(), file.text())))
                 .isEmpty();
     }
 }
