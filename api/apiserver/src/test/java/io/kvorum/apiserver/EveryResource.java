@@ -182,8 +182,8 @@ final class EveryResource {
     /** A whole object, in double quotes. */
     static String object(String qualified, String namespace, String request, String metadata) {
         String where = namespace.isEmpty() ? "" : ",'namespace':'" + namespace + "'";
-        return ("{'metadata':{'name':'" + name(qualified, request) + "'" + where + metadata + "}," + BODIES.get(qualified)
-                        + "}")
+        return ("{'metadata':{'name':'" + name(qualified, request) + "'" + where + metadata + "},"
+                        + BODIES.get(qualified) + "}")
                 .replace("@GROUP@", request + ".example.com")
                 .replace("@PLURAL@", request)
                 .replace("@REQUEST@", SigningRequest.BASE64)

@@ -111,7 +111,7 @@ public final class NodeTunnels implements AutoCloseable {
     private ServerSocket open(String node) throws IOException {
         var listener = new ServerSocket();
         listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
-        Thread.ofVirtual().name("tunnel-door-", 0).start(() -> accept(node, listener));
+        Thread.ofVirtual().name("tunnel-listener-", 0).start(() -> accept(node, listener));
         return listener;
     }
 

@@ -210,7 +210,7 @@ public final class Server implements AutoCloseable {
                 clock));
         @Nullable NodeTunnels tunnels = config.cluster().isTunnelled() ? new NodeTunnels(new SecureRandom()) : null;
         ApiServer api = plane.startApi(
-                store, membership, tunnels == null ? KubeletTunnels.none() : tunnels::door, secrets.seal());
+                store, membership, tunnels == null ? KubeletTunnels.none() : tunnels::listener, secrets.seal());
         EventRecorder events = startEvents(certificates, api);
         ServerComponent snapshots = started(serverStore()
                 .snapshots(token::password, new ClusterApi(api, certificates.supervisor()), plane.metrics()));

@@ -138,7 +138,7 @@ class NodeTunnelTest {
     private String requestThroughListener(String node) throws IOException {
         try (Socket caller = new Socket()) {
             caller.connect(
-                    new InetSocketAddress("127.0.0.1", ofServer.door(node).orElseThrow()));
+                    new InetSocketAddress("127.0.0.1", ofServer.listener(node).orElseThrow()));
             caller.getOutputStream().write("hello".getBytes(StandardCharsets.UTF_8));
             return new String(caller.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -146,33 +146,33 @@ class NodeTunnelTest {
 
     @Test
     void aServerReachesTheKubeletOfANodeThatOpenedItsTunnel() throws IOException {
-        assertThat(ofServer.door("n1")).isEmpty();
+        assertThat(ofServer.listener("n1")).isEmpty();
 
         try (ServerTunnels agent = agent(node("n1"))) {
             assertThat(agent).isNotNull();
-            await(() -> ofServer.door("n1").isPresent());
+            await(() -> ofServer.listener("n1").isPresent());
 
             for (int time = 0; time < 20; time++) {
                 assertThat(requestThroughListener("n1")).isEqualTo("a log");
             }
-            assertThat(ofServer.door("n2")).isEmpty();
+            assertThat(ofServer.listener("n2")).isEmpty();
         }
 
-        await(() -> ofServer.door("n1").isEmpty());
+        await(() -> ofServer.listener("n1").isEmpty());
     }
 
     @Test
     void closedTunnelIsReopened() throws IOException {
         try (ServerTunnels agent = agent(node("n1"))) {
-            await(() -> ofServer.door("n1").isPresent());
-            int before = ofServer.door("n1").orElseThrow();
+            await(() -> ofServer.listener("n1").isPresent());
+            int before = ofServer.listener("n1").orElseThrow();
 
             agent.servers(List.of(new ServerAddress("127.0.0.1", 1)));
-            await(() -> ofServer.door("n1").isEmpty());
+            await(() -> ofServer.listener("n1").isEmpty());
             agent.servers(List.of(new ServerAddress(
                     "127.0.0.1", listener.addresses().getFirst().getPort())));
 
-            await(() -> ofServer.door("n1").isPresent());
+            await(() -> ofServer.listener("n1").isPresent());
             assertThat(requestThroughListener("n1")).isEqualTo("a log");
             assertThat(before).isPositive();
         }

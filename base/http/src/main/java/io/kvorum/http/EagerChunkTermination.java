@@ -1,6 +1,5 @@
 package io.kvorum.http;
 
-import io.kvorum.client.reconcile.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpGenerator;

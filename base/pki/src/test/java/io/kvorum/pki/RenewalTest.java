@@ -52,7 +52,8 @@ final class RenewalTest {
                 serving.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             listener.setNeedClientAuth(true);
             CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> greet(listener));
-            try (var socket = (SSLSocket) calling.getSocketFactory().createSocket("127.0.0.1", listener.getLocalPort())) {
+            try (var socket =
+                    (SSLSocket) calling.getSocketFactory().createSocket("127.0.0.1", listener.getLocalPort())) {
                 InputStream in = socket.getInputStream();
                 assertThat(in.read()).isEqualTo('!');
                 greeted.get(10, TimeUnit.SECONDS);

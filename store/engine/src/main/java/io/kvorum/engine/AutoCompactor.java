@@ -31,7 +31,8 @@ final class AutoCompactor implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean isLeading;
 
-    AutoCompactor(AutoCompaction request, Consumer<Revision> compact, Supplier<Revision> newest, LongSupplier nanoTime) {
+    AutoCompactor(
+            AutoCompaction request, Consumer<Revision> compact, Supplier<Revision> newest, LongSupplier nanoTime) {
         this.request = request;
         this.compact = compact;
         this.newest = newest;

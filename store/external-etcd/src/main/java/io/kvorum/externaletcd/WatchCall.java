@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One watch stream to one member, until it fails. One thread reads; any thread may wake it or close the watch. At most {@link
- * #MOST_WAITING} responses are buffered here, and etcd holds back the rest.
+ * #MAX_WAITING} responses are buffered here, and etcd holds back the rest.
  */
 final class WatchCall extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
     private static final int MAX_WAITING = 4;

@@ -11,11 +11,12 @@ import org.junit.jupiter.api.Test;
 /** Rejects words for which Kubernetes has a standard term, in the documentation and in everything that users read. */
 class WordingTest {
     /** A word that is part of a flag, path or identifier does not count, and neither does K3s's term "S3 folder". */
-    private static final Pattern NONSTANDARD = Pattern.compile("(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
-            + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|(?<!\\(R\\) )processors?|node agents?|change[sd]? over|will do)(?![-\\w/=(])");
+    private static final Pattern NONSTANDARD = Pattern.compile(
+            "(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
+                    + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|(?<!\\(R\\) )processors?|node agents?|change[sd]? over|will do)(?![-\\w/=(])");
 
-    private static final Pattern QUESTION = Pattern.compile(
-            "(?m)^/\\*\\*[\\s*]*+((?:What|Who|Whoever|Whether|How|Where|When|Which|Why) \\S+)");
+    private static final Pattern QUESTION =
+            Pattern.compile("(?m)^/\\*\\*[\\s*]*+((?:What|Who|Whoever|Whether|How|Where|When|Which|Why) \\S+)");
 
     private static final List<TextFile> SOURCES = Repository.productSources();
 
@@ -41,7 +42,15 @@ class WordingTest {
 
     @Test
     void documentationUsesStandardTerms() {
-        assertThat(findingsIn(".md", "README.md", "CONTRIBUTING.md", "SECURITY.md", "docs", "examples", "tests/bench/README.md", "tests/bench/results"))
+        assertThat(findingsIn(
+                        ".md",
+                        "README.md",
+                        "CONTRIBUTING.md",
+                        "SECURITY.md",
+                        "docs",
+                        "examples",
+                        "tests/bench/README.md",
+                        "tests/bench/results"))
                 .isEmpty();
     }
 

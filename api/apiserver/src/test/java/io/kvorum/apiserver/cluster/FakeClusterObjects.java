@@ -2,7 +2,6 @@ package io.kvorum.apiserver.cluster;
 
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.cluster.ClusterObjects.Following;
-import io.kvorum.server.config.ServerConfig.Listener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -74,7 +74,8 @@ final class NftTableBuilder {
         for (String protocol : List.of("tcp", "udp")) {
             chains.put("dns-" + protocol, List.of("meta l4proto " + protocol + " dnat to " + target));
         }
-        dns.listeners().forEach(listener -> addresses.put(listener, "goto dns-" + (listener.contains("udp") ? "udp" : "tcp")));
+        dns.listeners()
+                .forEach(listener -> addresses.put(listener, "goto dns-" + (listener.contains("udp") ? "udp" : "tcp")));
     }
 
     private void add(ServicePortRules rule) {

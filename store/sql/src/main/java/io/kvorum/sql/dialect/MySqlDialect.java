@@ -1,6 +1,5 @@
 package io.kvorum.sql.dialect;
 
-import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;

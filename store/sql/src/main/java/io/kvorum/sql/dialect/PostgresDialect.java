@@ -1,6 +1,5 @@
 package io.kvorum.sql.dialect;
 
-import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.sql.endpoint.Datastore;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

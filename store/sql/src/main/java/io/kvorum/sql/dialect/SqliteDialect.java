@@ -1,6 +1,5 @@
 package io.kvorum.sql.dialect;
 
-import io.kvorum.etcdctl.session.Failure;
 import io.kvorum.model.OperatorError;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
