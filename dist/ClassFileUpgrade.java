@@ -55,7 +55,7 @@ final class ClassFileUpgrade {
                 builder.with(element);
             }
         };
-        // code that passes unchanged would be copied as bytes, without stack maps
+        // without this transform, unchanged code would be copied as bytes, without stack maps
         ClassTransform code = ClassTransform.transformingMethodBodies((builder, element) -> builder.with(element));
         return format.transformClass(format.parse(content), version.andThen(code));
     }

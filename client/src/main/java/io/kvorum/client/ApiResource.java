@@ -24,7 +24,7 @@ public record ApiResource(
         verbs = List.copyOf(verbs);
     }
 
-    /** The resource of one of fabric8's model classes. */
+    /** Returns the resource of a fabric8 model class. */
     public static ApiResource of(Class<? extends HasMetadata> kind) {
         return OF_MODELS.get(kind);
     }
@@ -33,7 +33,7 @@ public record ApiResource(
         return group.isEmpty() ? version : group + "/" + version;
     }
 
-    /** {@code deployments.apps}, or the plural alone for the core group. */
+    /** Returns a name such as {@code deployments.apps}, or only the plural for the core group. */
     public String groupResource() {
         return group.isEmpty() ? plural : plural + "." + group;
     }
@@ -42,17 +42,17 @@ public record ApiResource(
         return verbs.contains(verb);
     }
 
-    /** The path of all objects, in all namespaces. */
+    /** Returns the collection path across all namespaces. */
     public String path() {
         return root() + "/" + plural;
     }
 
-    /** The path of the objects in a namespace. */
+    /** Returns the collection path in a namespace. */
     public String pathIn(String namespace) {
         return root() + "/namespaces/" + namespace + "/" + plural;
     }
 
-    /** The path of one object. */
+    /** Returns the path of one object. */
     public String path(ObjectKey key) {
         return (key.namespace().isEmpty() ? path() : pathIn(key.namespace())) + "/" + key.name();
     }

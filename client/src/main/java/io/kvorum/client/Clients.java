@@ -29,7 +29,9 @@ public final class Clients {
 
     private Clients() {}
 
-    /** A client that calls the endpoint without a socket, as the bearer of {@code identity} (leaf certificate first). */
+    /**
+     * Creates a client that calls the endpoint without a socket, authenticated with the certificate chain {@code identity} (leaf first).
+     */
     public static KubernetesClient inProcess(Endpoint endpoint, List<X509Certificate> identity) {
         List<X509Certificate> chain = List.copyOf(identity);
         return inProcess("kvorum", endpoint, () -> chain);
@@ -65,7 +67,8 @@ public final class Clients {
     private static ConfigBuilder settings(String program) {
         return new ConfigBuilder(Config.empty())
                 .withUserAgent(program)
-                .withOnlyHttpWatches(true) // they share a connection; within this process there is none to upgrade
+                .withOnlyHttpWatches(
+                        true) // HTTP watches share a connection; in-process calls cannot upgrade to WebSocket
                 .withRequestTimeout((int) REQUEST_TIMEOUT.toMillis())
                 .withRequestRetryBackoffLimit(RETRIES)
                 .withMaxConcurrentRequests(1024)

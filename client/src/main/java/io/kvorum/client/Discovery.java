@@ -26,7 +26,10 @@ public final class Discovery {
         this.client = client;
     }
 
-    /** Resources without subresources; one that only an older version of its group has is found in that one. */
+    /**
+     * Returns the resources without subresources. A resource that is missing from its group's preferred version is taken from an older
+     * one.
+     */
     public Found preferred() {
         List<ApiResource> resources = new ArrayList<>();
         List<String> failed = new ArrayList<>();

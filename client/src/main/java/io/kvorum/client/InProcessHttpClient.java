@@ -38,7 +38,7 @@ final class InProcessHttpClient
     private final OpenBodies open;
 
     @SuppressWarnings(
-            "unchecked") // fabric8's builder names itself in its third parameter, which nothing else can spell
+            "unchecked") // the third type parameter of fabric8's builder is self-referential and cannot be named here
     InProcessHttpClient(
             StandardHttpClientBuilder<InProcessHttpClient, InProcessHttpClientFactory, ?> builder,
             AtomicBoolean closed,

@@ -32,17 +32,17 @@ public final class Json {
         return MAPPER.readTree(text);
     }
 
-    /** The tree that the object would be sent as. */
+    /** Converts the object to the JSON tree that a request would send. */
     public static ObjectNode of(Object model) {
         return (ObjectNode) MAPPER.readTree(text(model));
     }
 
-    /** The text that the object would be sent as. */
+    /** Serializes the object as a request would send it. */
     public static String text(Object model) {
         return MODELS.asJson(model);
     }
 
-    /** One of fabric8's objects, or a map, from JSON or YAML. */
+    /** Parses JSON or YAML into a fabric8 object or a map. */
     public static <T> T read(String text, Class<T> type) {
         return MODELS.unmarshal(text, type);
     }

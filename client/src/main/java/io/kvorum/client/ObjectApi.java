@@ -160,7 +160,7 @@ public final class ObjectApi {
         return retrying(kind, key, change, this::update);
     }
 
-    /** The same for the status alone. */
+    /** Reads, modifies and updates the object's status, retrying on conflict; empty if the object does not exist. */
     public <T extends HasMetadata> Optional<T> changeStatus(Class<T> kind, ObjectKey key, UnaryOperator<T> change) {
         return retrying(kind, key, change, this::updateStatus);
     }
@@ -170,7 +170,7 @@ public final class ObjectApi {
         return change(kindOf(object), ObjectKey.of(object), ifSame(object, change));
     }
 
-    /** The same for the status alone. */
+    /** Modifies the status of exactly this object, never of a later one with the same name, retrying on conflict. */
     public <T extends HasMetadata> Optional<T> changeStatus(T object, UnaryOperator<T> change) {
         return changeStatus(kindOf(object), ObjectKey.of(object), ifSame(object, change));
     }
@@ -205,12 +205,12 @@ public final class ObjectApi {
         }
     }
 
-    /** A JSON merge patch; empty when the object is gone. */
+    /** Applies a JSON merge patch; returns empty if the object does not exist. */
     public <T extends HasMetadata> Optional<T> mergePatch(Class<T> kind, ObjectKey key, String json) {
         return patched(kind, ApiResource.of(kind).path(key), json);
     }
 
-    /** A JSON merge patch of the status; empty when the object is gone. */
+    /** Applies a JSON merge patch to the status; returns empty if the object does not exist. */
     public <T extends HasMetadata> Optional<T> mergePatchStatus(Class<T> kind, ObjectKey key, String json) {
         return patched(kind, ApiResource.of(kind).path(key) + "/status", json);
     }
@@ -238,7 +238,7 @@ public final class ObjectApi {
         return delete(object, options);
     }
 
-    /** Deletes exactly this object at once, without waiting for its node. */
+    /** Deletes exactly this object with a grace period of zero, without waiting for the kubelet. */
     public boolean deleteNow(HasMetadata object) {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("gracePeriodSeconds", 0);
@@ -275,7 +275,7 @@ public final class ObjectApi {
         return items;
     }
 
-    /** Deletes all objects of a list at a path with the given DeleteOptions, which needs no conversion either. */
+    /** Deletes the collection at a path with the given DeleteOptions. This needs no conversion webhook. */
     public void deleteAllAt(String path, Map<String, Object> options) {
         RawRequest.deleteList(client, path, Json.of(options).toString());
     }

@@ -24,7 +24,7 @@ public record ObjectKey(String namespace, String name) implements Comparable<Obj
         return ORDER.compare(this, other);
     }
 
-    /** As upstream writes it: {@code namespace/name}, or the name alone. */
+    /** Returns {@code namespace/name}, or only the name if there is no namespace, as upstream does. */
     @Override
     public String toString() {
         return namespace.isEmpty() ? name : namespace + "/" + name;

@@ -99,7 +99,7 @@ class ClientsTest {
     }
 
     @Test
-    void aDeletionMeansTheExactObject() {
+    void deleteTargetsOnlyTheExactObject() {
         ConfigMap old = api.create(configMap("a", "1"));
         assertThat(api.delete(old, ObjectApi.Dependents.BACKGROUND)).isTrue();
         api.create(configMap("a", "2"));
@@ -139,7 +139,7 @@ class ClientsTest {
     }
 
     @Test
-    void aMetadataWatchFollowsOwnersWithoutContents() throws Exception {
+    void metadataWatchTracksOwnersWithoutObjectContents() throws Exception {
         api.create(configMap("a", "1"));
         List<String> seen = new CopyOnWriteArrayList<>();
         var resource = ApiResource.of(ConfigMap.class);
@@ -171,7 +171,7 @@ class ClientsTest {
     }
 
     @Test
-    void discoveryNamesEachResourceOnceAndNoSubresource() {
+    void discoveryListsEachResourceOnceAndNoSubresources() {
         Discovery.Found found = new Discovery(client).preferred();
         assertThat(found.failed()).isEmpty();
         assertThat(found.resources())

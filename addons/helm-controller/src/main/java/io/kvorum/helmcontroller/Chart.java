@@ -55,7 +55,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
         return spec().path(field).asBoolean(false);
     }
 
-    /** The name in a reference such as {@code authSecret}. */
+    /** Returns the name in a reference field such as {@code authSecret}. */
     Optional<String> reference(String field) {
         return Optional.of(spec().path(field).path("name").asString("")).filter(name -> !name.isEmpty());
     }

@@ -57,7 +57,7 @@ final class ChartJob {
         return chart.isDeleted() ? "helm-delete-" + chart.name() : installation(chart);
     }
 
-    /** The name of the Job that installs or upgrades it. */
+    /** Returns the name of the Job that installs or upgrades the chart. */
     static String installation(Chart chart) {
         return "helm-install-" + chart.name();
     }

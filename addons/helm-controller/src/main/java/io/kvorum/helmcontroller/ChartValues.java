@@ -39,7 +39,7 @@ final class ChartValues {
             data.put(kind + "ValuesContent", text);
         }
         if (!spec.path("values").isEmpty()) {
-            // JSON is YAML
+            // JSON is valid YAML
             data.put(kind + "Values", spec.path("values").toString());
         }
     }

@@ -74,7 +74,7 @@ public final class HelmChartController implements AutoCloseable {
                         .ifPresent(this::lookAtChartOf));
     }
 
-    /** The definitions of the two kinds, in YAML. */
+    /** Returns the two CRDs as YAML. */
     public static String definitions() {
         try (InputStream yaml = HelmChartController.class.getResourceAsStream("definitions.yaml")) {
             return new String(yaml.readAllBytes(), StandardCharsets.UTF_8);

@@ -196,7 +196,7 @@ class HelmChartControllerTest {
     }
 
     @Test
-    void aChangeOfTheChartOrItsValuesRunsHelmAgainAndNothingElseDoes() {
+    void helmRerunsOnlyWhenTheChartOrItsValuesChange() {
         chart("chart: shop, valuesSecrets: [{name: till, keys: [values]}]");
         String first = installation().getMetadata().getUid();
         end(INSTALL, "Complete");
@@ -371,7 +371,7 @@ class HelmChartControllerTest {
     }
 
     @Test
-    void aChangedSecretChangesWhatIsInstalled() {
+    void changedSecretUpdatesTheRelease() {
         HelmChart object = Serialization.unmarshal(
                 "---\n{metadata: {name: shop, namespace: kube-system}, spec: {valuesSecrets: [{name: till, keys: [pin]}]}}",
                 HelmChart.class);

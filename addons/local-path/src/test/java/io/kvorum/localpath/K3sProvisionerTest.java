@@ -64,7 +64,7 @@ class K3sProvisionerTest {
 
     /** Installed as its project documents, in a separate namespace. */
     @Test
-    void theClassOfAProvisionerInAnotherNamespaceIsNotOurs() {
+    void storageClassOfAProvisionerInAnotherNamespaceIsNotManaged() {
         eventually(() -> assertThat(LocalStorage.isThere(cluster.client)).isTrue());
 
         api.delete(api.find(ConfigMap.class, StoragePaths.CONFIG).orElseThrow(), ObjectApi.Dependents.BACKGROUND);

@@ -50,7 +50,7 @@ class VolumeDirectoriesTest {
     }
 
     @Test
-    void theShareIsFoundHoweverItsSettingIsWritten() {
+    void shareIsFoundForEveryNotationOfItsSetting() {
         cluster.configure("{'nodepathmap':[],'sharedFilesystemPath':'/mnt/share'}");
 
         assertThat(new StoragePaths(api, "/data/volumes").shared(LocalPathClass.make()))

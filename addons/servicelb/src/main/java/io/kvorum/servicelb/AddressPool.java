@@ -30,8 +30,8 @@ public record AddressPool(List<Range> ranges) {
     }
 
     /**
-     * @param parts such as {@code 10.0.0.200-10.0.0.220}, {@code 10.0.0.192/28} or {@code 10.0.0.7}
-     * @throws IllegalArgumentException with the part that is none of these
+     * @param parts ranges, CIDRs or addresses, such as {@code 10.0.0.200-10.0.0.220}, {@code 10.0.0.192/28} or {@code 10.0.0.7}
+     * @throws IllegalArgumentException if a part is invalid; the message names it
      */
     public static AddressPool of(List<String> parts) {
         return new AddressPool(parts.stream().map(AddressPool::range).toList());
@@ -71,7 +71,7 @@ public record AddressPool(List<Range> ranges) {
                 .isPresent();
     }
 
-    /** In the order given. */
+    /** Returns the addresses in the configured order. */
     Stream<String> addresses() {
         return ranges.stream()
                 .flatMap(Range::numbers)

@@ -56,7 +56,7 @@ public final class NodeAddresses {
     }
 
     private boolean isFree(InetAddress address) {
-        String text = IpNetwork.of(address).addressText(); // IPv6 addresses have many spellings
+        String text = IpNetwork.of(address).addressText(); // An IPv6 address has several text representations
         Optional<String> owner = nodes.byIndex(BY_ADDRESS, text).stream()
                 .map(node -> node.getMetadata().getName())
                 .findFirst();

@@ -102,7 +102,7 @@ final class PortAssignment {
         taken.computeIfAbsent(port.node(), each -> new HashMap<>()).putIfAbsent(port.port(), port.holder());
     }
 
-    /** In the order in which they got their ports. */
+    /** Assigns ports to the Services and returns the outcomes in assignment order. */
     Map<Service, Outcome> serve(List<Service> services) {
         Map<Service, Outcome> outcomes = new LinkedHashMap<>();
         services.stream()
@@ -178,7 +178,10 @@ final class PortAssignment {
                 : servers.allMatch(node -> isOpen(node, service));
     }
 
-    /** Services of different nodes may have the same port, but the virtual address has each port once. */
+    /**
+     * Reserves the ports on the virtual IP; returns false on a conflict. Services on different nodes may share a port, but not on that
+     * IP.
+     */
     private boolean areFree(List<NodePort> ports, String virtualAddress, String holder) {
         Map<NodePort, String> held = taken.computeIfAbsent(virtualAddress, each -> new HashMap<>());
         return ports.stream()
@@ -257,7 +260,7 @@ final class PortAssignment {
                 .findFirst();
     }
 
-    /** 10.0.0.9 before 10.0.0.10. */
+    /** Returns a sort key that orders 10.0.0.9 before 10.0.0.10. */
     private static String sortable(String address) {
         return Stream.of(address.split("\\.", -1))
                 .map(part -> "0".repeat(Math.max(0, 3 - part.length())) + part)

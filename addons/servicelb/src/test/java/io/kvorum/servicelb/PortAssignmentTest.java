@@ -269,7 +269,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aLocalServiceIsReachedWhereItsPodsAre() {
+    void localServiceIsExposedOnTheNodesOfItsPods() {
         Service local = new ServiceBuilder(ClusterFixture.service("web", 80))
                 .editSpec()
                 .withExternalTrafficPolicy("Local")

@@ -70,7 +70,7 @@ class ServiceLoadBalancerTest {
     }
 
     @Test
-    void aServiceHasTheAddressesOfNodesWhileItIsOfThatType() {
+    void serviceHasNodeAddressesWhileItsTypeIsLoadBalancer() {
         api.create(ClusterFixture.service("web", 80));
         api.create(ClusterFixture.node("till", "10.0.0.9"));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));

@@ -35,7 +35,7 @@ class VirtualAddressesInUseTest {
 
     /** An agent got its address from a DHCP server that does not exclude the pool. */
     @Test
-    void aNodesAddressInThePoolStaysWithTheNode() throws InterruptedException {
+    void nodeAddressInThePoolStaysReservedForTheNode() throws InterruptedException {
         var server = new MemoryApi(InstantSource.system());
         var changed = new CountDownLatch(1);
         try (KubernetesClient client = Clients.inProcess(server, List.of());

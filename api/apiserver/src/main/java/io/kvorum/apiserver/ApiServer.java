@@ -242,7 +242,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 && bootstrap.isDone();
     }
 
-    /** @return false when the start objects were not there in time */
+    /** @return false if the bootstrap objects do not exist by the deadline */
     public boolean awaitBootstrap(Duration deadline) throws InterruptedException {
         return bootstrap.awaitDone(deadline);
     }

@@ -173,7 +173,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aBindingMayOnlyWarn() throws Exception {
+    void bindingCanWarnInsteadOfDenying() throws Exception {
         namespace("warn");
         policy("warn", "'validations':[{'expression':'false'}]");
         bind("warn", "Warn", "");
@@ -241,7 +241,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aPolicyChangesObjects() throws Exception {
+    void mutatingPolicyModifiesObjects() throws Exception {
         namespace("change");
         made(GROUP + "mutatingadmissionpolicies", """
                 {'metadata':{'name':'change'},'spec':{%s,'mutations':[

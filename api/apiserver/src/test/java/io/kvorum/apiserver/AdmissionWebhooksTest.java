@@ -194,7 +194,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void callsAreCountedUnderUpstreamsNamesAndEachHasItsOwnId() throws Exception {
+    void callsUseUpstreamMetricNamesAndUniqueIds() throws Exception {
         register("validating", "counted", "");
         admin.post(MAPS, MAP.formatted("one"));
         program.answer(review(_ -> Tree.object().put("allowed", false)));
@@ -253,7 +253,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aWebhookForEverythingCannotPreventItsOwnRemoval() throws Exception {
+    void wildcardWebhookCannotBlockItsOwnDeletion() throws Exception {
         register("validating", "all", "");
         configure(
                 "validating",
@@ -331,7 +331,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aWebhookSeesAgainWhatAnotherHasChangedAfterIt() throws Exception {
+    void webhookIsReinvokedAfterALaterWebhookMutatesTheObject() throws Exception {
         register("mutating", "a-first", ",'reinvocationPolicy':'IfNeeded'");
         register("mutating", "b-second", "");
         program.answer(review(request -> {
@@ -376,7 +376,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void partsOfObjectsAreSeenInTheirOwnForm() throws Exception {
+    void webhooksReceiveSubresourcesAsTheirOwnKind() throws Exception {
         String deployments = "/apis/apps/v1/namespaces/web/deployments";
         admin.post(deployments, """
             {'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':'d'},'spec':{'selector':{'matchLabels':{'a':'b'}},

@@ -158,7 +158,7 @@ class AggregationTest {
     }
 
     @Test
-    void anUpgradedConnectionIsPassedOnByteByByte() throws Exception {
+    void upgradedConnectionIsProxiedUnchanged() throws Exception {
         try (var foreign = new FakeExtensionServer(server, directory, "console", exchange -> {
             if (exchange.requestHeaders().first("Upgrade").isEmpty()) {
                 exchange.respond(200, "application/json", new byte[0]);

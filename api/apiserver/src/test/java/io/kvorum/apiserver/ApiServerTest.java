@@ -33,7 +33,7 @@ class ApiServerTest {
     }
 
     @Test
-    void aClusterStartsWithItsObjects() throws Exception {
+    void newClusterHasItsBootstrapObjects() throws Exception {
         assertThat(server.admin().get("/api/v1/namespaces").text())
                 .contains("\"kube-system\"", "\"default\"", "\"kube-public\"", "\"kube-node-lease\"");
         Answer service = server.admin().get("/api/v1/namespaces/default/services/kubernetes");
@@ -81,7 +81,7 @@ class ApiServerTest {
     }
 
     @Test
-    void aPodGetsAnAccountATokenVolumeTolerationsAndAPriority() throws Exception {
+    void podGetsServiceAccountTokenVolumeTolerationsAndPriority() throws Exception {
         Answer pod = server.createPod("admitted");
         assertThat(pod.code()).as(pod.text()).isEqualTo(201);
         assertThat(pod.at("/spec/serviceAccountName").asString()).isEqualTo("default");
@@ -218,7 +218,7 @@ class ApiServerTest {
     }
 
     @Test
-    void administratorsMayActAsOthers() throws Exception {
+    void administratorsCanImpersonateUsers() throws Exception {
         Answer answer =
                 server.admin().get("/api/v1/pods", "Impersonate-User", "carol", "Impersonate-Group", "nobodies");
         assertThat(answer.code()).isEqualTo(403);
@@ -266,7 +266,7 @@ class ApiServerTest {
     }
 
     @Test
-    void aGroupThatAnotherServerShouldServeIsUnavailableNotUnknown() throws Exception {
+    void aggregatedGroupIsUnavailableRatherThanNotFound() throws Exception {
         String services = "/apis/apiregistration.k8s.io/v1/apiservices";
         Answer made = server.admin()
                 .post(
@@ -357,7 +357,7 @@ class ApiServerTest {
     }
 
     @Test
-    void execIsPassedOnByteByByte() throws Exception {
+    void execStreamIsProxiedUnchanged() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
         int kubelet = server.serve(exchange -> {
             asked.add(exchange.method() + " " + exchange.rawPath() + "?" + exchange.rawQuery() + " "

@@ -161,7 +161,7 @@ class AuditTest {
     }
 
     @Test
-    void callersWithoutCredentialsAreAnonymousWhereThatIsAllowed() throws Exception {
+    void requestsWithoutCredentialsAreAnonymousIfAllowed() throws Exception {
         Client nobody = server.withToken("");
         assertThat(nobody.get("/version").code()).isEqualTo(200);
         assertThat(nobody.get("/api/v1/nodes").text()).contains("User \\\"system:anonymous\\\" cannot list");
@@ -199,7 +199,7 @@ class AuditTest {
     }
 
     @Test
-    void admissionAddsItsNotes() throws Exception {
+    void admissionAddsAuditAnnotations() throws Exception {
         server.admin()
                 .post(
                         "/api/v1/namespaces",
@@ -239,7 +239,7 @@ class AuditTest {
     }
 
     @Test
-    void onlyTheOwnerReadsTheLog() throws Exception {
+    void logIsReadableOnlyByItsOwner() throws Exception {
         server.client("anybody", "system:masters").get("/version");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(log)))
                 .isEqualTo("rw-------");

@@ -154,7 +154,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void aListIsConvertedAtOnceAndRemembered() throws Exception {
+    void listIsConvertedInOneCallAndCached() throws Exception {
         for (int i = 0; i < 5; i++) {
             create(NEW, "d" + i, "'host':'h','port':'%d'".formatted(i));
         }
@@ -167,7 +167,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void watchersSeeTheirVersion() throws Exception {
+    void watchEventsAreConvertedToTheRequestedVersion() throws Exception {
         create(NEW, "early", "'host':'h','port':'1'");
         try (Stream<String> lines = admin.lines(OLD + "?watch=true&timeoutSeconds=60")) {
             Iterator<String> events = lines.iterator();
@@ -180,7 +180,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void metadataThatIsTheServersStaysAndIdentityIsChecked() throws Exception {
+    void webhookCannotChangeSystemMetadataOrTheName() throws Exception {
         create(NEW, "kept", "'host':'h','port':'1'");
         answer(object -> {
             ObjectNode metadata = (ObjectNode) object.get("metadata");
@@ -237,7 +237,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void aCollectionIsDeletedWithoutAProgram() throws Exception {
+    void deleteCollectionNeedsNoWebhook() throws Exception {
         create(NEW, "one", "'host':'h','port':'1'");
         create(NEW, "two", "'host':'h','port':'2'");
         program.asked.clear();

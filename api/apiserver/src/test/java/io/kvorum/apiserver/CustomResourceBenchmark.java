@@ -76,7 +76,7 @@ class CustomResourceBenchmark {
 
     @Test
     @Timeout(280)
-    void definitionsAtTheStart(@TempDir Path directory) throws Exception {
+    void crdsAtStartup(@TempDir Path directory) throws Exception {
         try (Store store =
                 EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system())) {
             start(store, false);

@@ -137,7 +137,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void anObjectIsPrunedDefaultedAndChecked() throws Exception {
+    void objectIsPrunedDefaultedAndValidated() throws Exception {
         String widgets = define("widgets", "Widget");
 
         Answer made = admin.post(
@@ -157,7 +157,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void anObjectMustFollowTheRulesOfItsDefinition() throws Exception {
+    void objectMustSatisfyTheValidationRulesOfItsCrd() throws Exception {
         String rules = """
                 'spec':{'type':'object','x-kubernetes-validations':[
                  {'rule':'self.name != oldSelf.name || self.workers >= oldSelf.workers','message':'workers stay'},
@@ -216,7 +216,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aChangedDefinitionHoldsForTheNextObjects() throws Exception {
+    void updatedCrdAppliesToSubsequentObjects() throws Exception {
         String valves = define("valves", "Valve");
         String many = object("Valve", "a", "'name':'abc','workers':11");
         assertThat(admin.post(valves, many).code()).isEqualTo(422);
@@ -238,7 +238,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void partsTablesPatchesAndVersionsWorkAsForBuiltInKinds() throws Exception {
+    void subresourcesTablesPatchesAndVersionsWorkAsForBuiltInKinds() throws Exception {
         String gears = define("gears", "Gear");
         admin.post(gears, object("Gear", "a", "'name':'abc','workers':2"));
 
@@ -270,7 +270,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void kubectlExplainsADefinitionThatIsNewerThanWhatItRemembers(@TempDir Path directory) throws Exception {
+    void kubectlExplainsACrdThatIsNewerThanItsCache(@TempDir Path directory) throws Exception {
         var kubectl = new Kubectl(directory, server.kubeconfig(directory));
         assertThat(kubectl.run("get", "nodes")).contains("No resources found");
 
@@ -304,7 +304,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aNameThatAnotherDefinitionHasIsNotGivenTwice() throws Exception {
+    void nameUsedByAnotherCrdIsNotAccepted() throws Exception {
         define("nuts", "Nut");
         String rival = DEFINITION
                 .replace("VERSION", VERSION)

@@ -231,7 +231,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void aChangeWithoutADifferenceIsNoChange(Resource resource) throws Exception {
+    void updateWithoutChangesIsANoOp(Resource resource) throws Exception {
         made(resource, "same", "");
         ObjectNode before =
                 (ObjectNode) JSON.readTree(admin.get(resource.path("same")).text());
@@ -263,7 +263,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void aWatchSeesItsWholeLife(Resource resource) throws Exception {
+    void watchReceivesAllLifecycleEvents(Resource resource) throws Exception {
         String start =
                 admin.get(resource.path()).at("/metadata/resourceVersion").asString();
         String name = resource.name("watched");
@@ -369,7 +369,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void aStatusIsChangedByItsOwnPathAlone(Resource resource) throws Exception {
+    void statusChangesOnlyThroughTheStatusSubresource(Resource resource) throws Exception {
         boolean hasStatus = false;
         String root = resource.group().isEmpty() ? "/api/v1" : "/apis/" + resource.group() + "/" + resource.version();
         for (JsonNode each : admin.get(root).at("/resources")) {

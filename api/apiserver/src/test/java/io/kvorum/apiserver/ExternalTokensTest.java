@@ -86,7 +86,7 @@ class ExternalTokensTest {
     }
 
     @Test
-    void kubectlWorksWithTheTokenOfAnIssuer() throws Exception {
+    void kubectlAuthenticatesWithAnOidcToken() throws Exception {
         server.admin()
                 .post(
                         "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
@@ -162,7 +162,7 @@ class ExternalTokensTest {
     }
 
     @Test
-    void aBootstrapTokenIsGoodForAuthenticationUntilItExpires() throws Exception {
+    void bootstrapTokenAuthenticatesUntilItExpires() throws Exception {
         String later = Instant.now().plusSeconds(600).toString();
         makeBootstrapToken("aaaaaa", "true", later);
         makeBootstrapToken("bbbbbb", "true", Instant.now().minusSeconds(1).toString());

@@ -58,7 +58,7 @@ class InvalidRequestsTest {
                 "{'metadata':{'name':'x'},'data':{'a/b':'c'}} | 422 | a valid config key must consist of",
                 "{'metadata':{'name':'there'}} | 409 | configmaps 'there' already exists",
             })
-    void aBodyThatCannotBeIsExplained(String body, int code, String text) throws Exception {
+    void invalidBodyIsRejectedWithAReason(String body, int code, String text) throws Exception {
         Answer answer = admin.post(MAPS, body.replace("`", ""));
 
         assertThat(answer.code()).as(answer.text()).isEqualTo(code);
@@ -104,7 +104,7 @@ class InvalidRequestsTest {
         "resourceVersion=x, invalid resource version",
         "continue=x, continue key is not valid"
     })
-    void aQueryThatCannotBeIsABadRequest(String query, String text) throws Exception {
+    void invalidQueryIsABadRequest(String query, String text) throws Exception {
         Answer answer = admin.get("/api/v1/pods?" + query);
 
         assertThat(answer.code()).isEqualTo(400);
@@ -113,7 +113,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void whatMustNotChangeIsNamed() throws Exception {
+    void errorNamesTheImmutableField() throws Exception {
         admin.post(
                 DEPLOYMENTS,
                 "{'metadata':{'name':'d'},'spec':{'selector':{'matchLabels':{'a':'b'}},'template':{'metadata':{'labels':{'a':'b'}},'spec':{'containers':[{'name':'c','image':'i'}]}}}}");

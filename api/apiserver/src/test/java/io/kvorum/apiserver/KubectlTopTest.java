@@ -53,7 +53,7 @@ class KubectlTopTest {
     }
 
     @Test
-    void kubectlTopShowsWhatNodesAndPodsUse() throws Exception {
+    void kubectlTopShowsNodeAndPodUsage() throws Exception {
         assertThat(kubectl("top", "nodes").lines().skip(1).map(line -> line.split("\\s+")))
                 .containsExactly(new String[] {"box", "250m", "25%", "512Mi", "50%"});
         assertThat(kubectl("top", "pods", "-n", "web").lines().skip(1).map(line -> line.split("\\s+")))
@@ -61,7 +61,7 @@ class KubectlTopTest {
     }
 
     @Test
-    void kubectlFindsAndExplainsTheOtherServersKinds() throws Exception {
+    void kubectlDiscoversAndExplainsAggregatedKinds() throws Exception {
         assertThat(kubectl("api-resources", "--api-group=metrics.k8s.io", "-o", "name"))
                 .isEqualTo("nodes.metrics.k8s.io\npods.metrics.k8s.io\n");
         assertThat(kubectl("explain", "nodemetrics.usage")).contains("Its processors and memory.");

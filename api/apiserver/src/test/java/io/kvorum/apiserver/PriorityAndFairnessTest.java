@@ -82,7 +82,7 @@ class PriorityAndFairnessTest {
     }
 
     @Test
-    void whatIsAsItShouldBeIsNotWrittenAgain() throws Exception {
+    void upToDateObjectsAreNotRewritten() throws Exception {
         until(() -> column("catch-all").equals("False"));
         String version = version("catch-all");
         server.admin().post(SCHEMAS, schema("nudge"));

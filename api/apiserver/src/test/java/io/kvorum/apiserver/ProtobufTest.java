@@ -105,7 +105,7 @@ class ProtobufTest {
     }
 
     @Test
-    void aDamagedBodyIsABadRequest() throws Exception {
+    void malformedBodyIsABadRequest() throws Exception {
         byte[] damaged = CODEC.encode(configMap("damaged", "1"));
         byte[] cut = Arrays.copyOf(damaged, damaged.length - 7);
         HttpResponse<byte[]> answer =
@@ -117,7 +117,7 @@ class ProtobufTest {
     }
 
     @Test
-    void scalesAndOptionsTravelToo() throws Exception {
+    void scalesAndOptionsSupportProtobuf() throws Exception {
         ObjectNode deployment = json("""
                 {'kind':'Deployment','apiVersion':'apps/v1','metadata':{'name':'web'},'spec':{'replicas':0,
                  'selector':{'matchLabels':{'app':'web'}},'template':{'metadata':{'labels':{'app':'web'}},

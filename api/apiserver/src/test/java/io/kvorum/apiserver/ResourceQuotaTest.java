@@ -75,7 +75,7 @@ class ResourceQuotaTest {
     }
 
     @Test
-    void manyWritersAtATimeDoNotPassTheLimit() throws Exception {
+    void concurrentWritersDoNotExceedTheQuota() throws Exception {
         makeNamespace("crowd");
         limit("crowd", "few", "'count/configmaps':'12','pods':'5'", "");
         List<Callable<Integer>> writers = new ArrayList<>();
@@ -136,7 +136,7 @@ class ResourceQuotaTest {
     }
 
     @Test
-    void aQuotaIsForThePodsOfItsScopes() throws Exception {
+    void quotaAppliesOnlyToPodsInItsScopes() throws Exception {
         makeNamespace("scoped");
         limit("scoped", "bulk", "'pods':'0'", ",'scopes':['BestEffort']");
         limit(

@@ -135,7 +135,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void anApplyOfAPartOfThePodChangesThatPart() throws Exception {
+    void applyToAPodSubresourceChangesItsFields() throws Exception {
         server.makeWeb();
         server.createPod("debugged");
         String pod = "/api/v1/namespaces/web/pods/debugged";
@@ -152,7 +152,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void aScaleIsShownWithWantedAndAvailableReplicas() throws Exception {
+    void scaleShowsDesiredAndAvailableReplicas() throws Exception {
         apply(DEPLOYMENTS + "/shown?fieldManager=anne", DEPLOYMENT.formatted("shown"));
 
         Answer table =
@@ -164,7 +164,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void creationsUpdatesAndStatusesNameTheirManagers() throws Exception {
+    void createsUpdatesAndStatusUpdatesRecordTheirFieldManagers() throws Exception {
         admin.post(MAPS + "?fieldManager=maker", "{'metadata':{'name':'tracked'},'data':{'a':'1','b':'2'}}");
         Answer patched = admin.patch(MAPS + "/tracked?fieldManager=changer", "merge", "{'data':{'b':'3'}}");
 
@@ -177,7 +177,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void anApplyOfTheStatusLeavesTheSpecAlone() throws Exception {
+    void statusApplyDoesNotChangeTheSpec() throws Exception {
         apply(DEPLOYMENTS + "/status?fieldManager=anne", DEPLOYMENT.formatted("status"));
 
         Answer status = apply(

@@ -153,7 +153,7 @@ final class AddressFunctions {
         return IpNetwork.cidr(text).filter(each -> isPlain(each, text));
     }
 
-    /** Some programs read a leading zero as octal, and IPv4 within IPv6 as either. */
+    /** Returns false for ambiguous notation: leading zeros, which some programs read as octal, and IPv4-mapped IPv6 addresses. */
     private static boolean isPlain(IpNetwork network, String text) {
         return !network.isIpv4()
                 || (!text.contains(":") && !LEADING_ZERO.matcher(text).matches());

@@ -22,7 +22,7 @@ public final class CostBudget {
         return left <= 0;
     }
 
-    /** For one evaluation. */
+    /** Returns the cost limit for one evaluation. */
     long allowance() {
         return Math.min(FOR_RULE, left);
     }

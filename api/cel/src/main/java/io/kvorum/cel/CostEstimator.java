@@ -32,7 +32,7 @@ final class CostEstimator {
     private static final double PERMISSION_CHECK = 350_000;
 
     private static final Set<String> COMPARISONS = Set.of("_==_", "_!=_", "_<_", "_<=_", "_>_", "_>=_");
-    /** Functions that go once through a text and give one of about its length. */
+    /** Functions that scan a string once and return a string of similar length. */
     private static final Set<String> OF_TEXT = Set.of(
             "lowerAscii",
             "upperAscii",

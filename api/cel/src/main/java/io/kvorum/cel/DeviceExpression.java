@@ -50,7 +50,7 @@ public final class DeviceExpression {
         expression.checkNew();
     }
 
-    /** @param device as in a ResourceSlice of the driver */
+    /** @param device a device from one of the driver's ResourceSlices */
     public boolean matches(String driver, JsonNode device, CostBudget budget) throws EvaluationFailed {
         Object answer = expression.evaluate(Map.of(VARIABLE, DEVICE.read(view(driver, device))), budget);
         if (answer instanceof Boolean isMatch) {
@@ -79,7 +79,7 @@ public final class DeviceExpression {
         return groups;
     }
 
-    /** Its only field is named by the value's type. */
+    /** Returns the value of an attribute, whose only field is named after the value's type. */
     private static Object attribute(JsonNode attribute) {
         return attribute.properties().stream()
                 .findFirst()

@@ -84,7 +84,7 @@ public final class Expression {
                         .contains(tree.getResultType().kind());
     }
 
-    /** @param values of the variables, as {@link ValueType#read} or another expression gives them */
+    /** @param values the variable values, as returned by {@link ValueType#read} or another expression */
     public Object evaluate(Map<String, ?> values, CostBudget budget) throws EvaluationFailed {
         if (program == null) {
             throw new EvaluationFailed(fault);
@@ -118,7 +118,7 @@ public final class Expression {
         return Boolean.TRUE.equals(evaluate(values, budget));
     }
 
-    /** In the words of the language's first implementation, which people search for. */
+    /** Returns the error in the wording of cel-go, which users search for. */
     private static String reason(CelEvaluationException e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         String message = String.valueOf(cause.getMessage());

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class Expressions {
     private static final int MAX_ITERATIONS = 1_000_000;
-    /** As for the patterns of schemas. */
+    /** The same size limit as for patterns in schemas. */
     private static final int LARGEST_PATTERN = 100_000;
 
     private static final CelOptions OPTIONS = CelOptions.current()
@@ -77,7 +77,7 @@ public final class Expressions {
 
     private Expressions() {}
 
-    /** @param result what it must give; {@link ValueType#ANY} for whatever it does */
+    /** @param result the required result type; {@link ValueType#ANY} for any */
     public static Expression compile(String text, Scope scope, ValueType result) throws CompilationFailed {
         return compile(
                 text,
@@ -86,7 +86,7 @@ public final class Expressions {
                 "must evaluate to a " + result.celType().name());
     }
 
-    /** One that is to give yes or no, where only its evaluation may show whether it does. */
+    /** Compiles a boolean expression whose result type may be known only at evaluation. */
     static Expression compileTest(String text, Scope scope) throws CompilationFailed {
         return compile(
                 text,

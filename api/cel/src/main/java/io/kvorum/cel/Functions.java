@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Collects custom function declarations and bindings for CEL. Filled once, then thread-safe. */
 final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
-    /** The language's own function, to which single overloads are added; it finds them by their types alone. */
+    /** The built-in CEL function that gets additional overloads, which CEL resolves by argument type alone. */
     private static final String CONVERSION = "string";
 
     /** The type of a function's argument or result. */
@@ -36,12 +36,12 @@ final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
     private final Map<String, List<CelOverloadDecl>> declared = new LinkedHashMap<>();
     private final Map<String, List<CelFunctionBinding>> bound = new LinkedHashMap<>();
 
-    /** Such as {@code format.uri()}. */
+    /** Declares a function without arguments, such as {@code format.uri()}. */
     Functions constant(String name, CelType result, Supplier<Object> body) {
         return add(name, false, result, List.of(), _ -> body.get());
     }
 
-    /** Such as {@code quantity("1Gi")}. */
+    /** Declares a global function, such as {@code quantity("1Gi")}. */
     <A> Functions global(String name, CelType result, Parameter<A> argument, Function<A, Object> body) {
         return add(name, false, result, List.of(argument), each -> body.apply(argument.java.cast(each[0])));
     }
@@ -56,7 +56,7 @@ final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
                 each -> body.apply(first.java.cast(each[0]), second.java.cast(each[1])));
     }
 
-    /** Such as {@code url.getHost()}. */
+    /** Declares a member function, such as {@code url.getHost()}. */
     <A> Functions member(String name, CelType result, Parameter<A> target, Function<A, Object> body) {
         return add(name, true, result, List.of(target), each -> body.apply(target.java.cast(each[0])));
     }

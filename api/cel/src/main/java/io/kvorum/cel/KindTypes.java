@@ -22,7 +22,7 @@ public final class KindTypes {
         this.catalogue = catalogue;
     }
 
-    /** @return {@link ValueType#ANY} for a schema that is not known */
+    /** @return {@link ValueType#ANY} for an unknown schema */
     public ValueType of(String schemaName) {
         ValueType known = made.get(schemaName);
         if (known == null) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class LazyValues extends CelValue implements SelectableValue<Object> {
     /** Computes a value. */
     public interface Source {
-        /** @return null for a name that there is not */
+        /** @return null for an unknown name */
         @Nullable
         Object value(String name) throws EvaluationFailed;
     }

@@ -24,7 +24,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess {
         return array.size();
     }
 
-    /** Complaints of functions name their arguments, which may be long. */
+    /** Returns a short text, because function error messages include their arguments, which may be large. */
     @Override
     public String toString() {
         return "a list of " + size();

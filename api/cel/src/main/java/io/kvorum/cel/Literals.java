@@ -35,7 +35,7 @@ final class Literals {
 
     private Literals() {}
 
-    /** The types of all such objects in an expression, with the fields that are used. */
+    /** Returns the types of the object literals in an expression, with the fields that they use. */
     static Map<String, CelType> types(CelAbstractSyntaxTree parsed) {
         Map<String, Set<String>> fields = new TreeMap<>();
         fields.put("Object", new TreeSet<>());
@@ -64,7 +64,7 @@ final class Literals {
         return Optional.of(made);
     }
 
-    /** @param value that an expression has given */
+    /** @param value the result of an expression */
     static JsonNode json(Object value) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (value) {

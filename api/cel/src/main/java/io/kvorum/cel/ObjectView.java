@@ -29,8 +29,8 @@ class ObjectView extends CelValue implements SelectableValue<Object>, Map<Object
     private final boolean hasFields;
 
     /**
-     * @param types of the values, by their names in the tree; null for one that expressions do not see
-     * @param hasFields whether the names are those of fields, which expressions may have to escape, and not any texts
+     * @param types the value types by JSON name; null for a value that is hidden from expressions
+     * @param hasFields true if the names are field names, which expressions may have to escape; false for arbitrary map keys
      */
     ObjectView(JsonNode object, Function<String, @Nullable ValueType> types, boolean hasFields) {
         this.object = object;
@@ -138,7 +138,7 @@ class ObjectView extends CelValue implements SelectableValue<Object>, Map<Object
         return MapType.create(SimpleType.STRING, SimpleType.DYN);
     }
 
-    /** Complaints of functions name their arguments, which may be long. */
+    /** Returns a short text, because function error messages include their arguments, which may be large. */
     @Override
     public String toString() {
         return "an object";

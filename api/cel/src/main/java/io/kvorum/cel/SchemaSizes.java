@@ -15,7 +15,7 @@ public final class SchemaSizes {
 
     private SchemaSizes() {}
 
-    /** Bytes of a text, elements of a list or a map; 0 for all else. */
+    /** Returns the maximum size: bytes for a string, elements for a list or map, otherwise 0. */
     static double most(JsonNode schema) {
         if (Tree.flag(schema, "x-kubernetes-int-or-string")) {
             return text(schema);

@@ -65,7 +65,7 @@ record SemanticVersion(long major, long minor, long patch, List<String> early) i
                 early == null ? List.of() : Arrays.asList(early.split("\\."))));
     }
 
-    /** {@code v1.02} means 1.2.0. */
+    /** Normalizes a version; for example, {@code v1.02} becomes 1.2.0. */
     private static String normalized(String text) {
         String[] parts = (text.startsWith("v") ? text.substring(1) : text).split("\\.", 3);
         for (int i = 0; i < parts.length; i++) {
@@ -93,7 +93,7 @@ record SemanticVersion(long major, long minor, long patch, List<String> early) i
         return Integer.compare(early.size(), other.early.size());
     }
 
-    /** Numbers come before words. */
+    /** Compares two identifiers; numeric ones sort before alphanumeric ones. */
     private static int compare(String one, String other) {
         boolean isNumber = one.matches("[0-9]+");
         if (isNumber != other.matches("[0-9]+")) {

@@ -92,7 +92,7 @@ final class StringFunctions {
         return text.offsetByCodePoints(0, (int) position);
     }
 
-    /** @param most negative for all */
+    /** @param most the maximum number of replacements; negative for no limit */
     private static String replace(String text, String old, String by, long most) {
         StringBuilder replaced = new StringBuilder();
         int from = 0;

@@ -50,7 +50,7 @@ final class UrlFunctions {
         return text == null ? "" : text;
     }
 
-    /** With the port, where there is one. */
+    /** Returns the host, including the port if present. */
     private static String host(URI url) {
         return orEmpty(url.getHost()) + (url.getPort() < 0 ? "" : ":" + url.getPort());
     }

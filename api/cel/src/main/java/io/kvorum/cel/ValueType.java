@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The CEL type of a value. Reads a JSON tree as that type without copying it. Immutable. */
 public abstract sealed class ValueType {
-    /** Anything; whether an expression fits it shows when it is evaluated. */
+    /** The dynamic type, which is checked only at evaluation. */
     public static final ValueType ANY = new Plain(SimpleType.DYN);
 
     public static final ValueType TEXT = new Plain(SimpleType.STRING);

@@ -30,7 +30,7 @@ final class CostEstimatorTest {
                 "'type':'string'|isURL(self)|2",
                 "'type':'array','items':{'type':'string'}|self[1] == self[1]|314577",
             })
-    void aRuleCostsAsMuchAsUpstreamExpects(String schema, String rule, double cost) throws Exception {
+    void estimatedRuleCostMatchesUpstream(String schema, String rule, double cost) throws Exception {
         JsonNode tree = JsonMapper.shared().readTree("{%s}".formatted(schema).replace('\'', '"'));
         ValueType self = ValueType.of("self", tree, false).orElseThrow();
 

@@ -42,7 +42,7 @@ final class DeviceExpressionTest {
     }
 
     @Test
-    void anAttributeThatIsNotThereIsAnError() {
+    void missingAttributeIsAnError() {
         assertThatThrownBy(() -> matches("device.attributes['other.example'].model == 'x'"))
                 .isInstanceOf(EvaluationFailed.class)
                 .hasMessageContaining("no such key: model");

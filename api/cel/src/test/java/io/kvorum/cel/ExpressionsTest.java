@@ -139,7 +139,7 @@ final class ExpressionsTest {
     }
 
     @Test
-    void aRequestMayNotCostMoreThanItsBudgetInAll() throws Exception {
+    void totalCostOfARequestIsLimitedByItsBudget() throws Exception {
         Expression dear = Expressions.compile("lists.range(50000).all(a, a >= 0)", Scope.EMPTY, ValueType.BOOLEAN);
         CostBudget budget = CostBudget.ofRequest();
         int evaluated = 0;

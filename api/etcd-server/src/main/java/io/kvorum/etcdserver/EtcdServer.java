@@ -54,7 +54,7 @@ public final class EtcdServer implements AutoCloseable {
         this.port = new ClientListener(config, pages, calls, leader);
     }
 
-    /** @throws java.io.UncheckedIOException when an address cannot be listened on */
+    /** @throws java.io.UncheckedIOException if an address cannot be bound */
     public void start() {
         var served = new EmbeddedBackend(store);
         ResponseHeaders headers = new ResponseHeaders(served, config.clusterId());

@@ -68,7 +68,7 @@ public final class EtcdShim implements AutoCloseable {
         this.changeOver = changeOver;
     }
 
-    /** @throws java.io.UncheckedIOException when an address cannot be listened on; nothing is left open then */
+    /** @throws java.io.UncheckedIOException if an address cannot be bound; nothing is left open */
     public void start() {
         try {
             for (InetSocketAddress address : config.listen()) {

@@ -109,7 +109,7 @@ final class SingleMemberServices {
         return AlarmMessages.answer(headers.now(), concerned);
     }
 
-    /** There is no other member whose hash it could be held against, but the same content has the same one. */
+    /** Returns a hash that is equal for equal content, although there is no other member to compare it with. */
     private HashKVResponse hash(HashKVRequest request) {
         var hash = new CRC32C();
         try (PointInTimeContent content = store.freeze()) {

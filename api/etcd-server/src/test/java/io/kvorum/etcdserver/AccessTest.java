@@ -124,7 +124,7 @@ class AccessTest {
     }
 
     @Test
-    void onlyRootChangesWhatConcernsAll() {
+    void onlyRootCanMakeClusterWideChanges() {
         Map<String, Function<Channel, Object>> calls = new TreeMap<>();
         calls.put(
                 "compact",
@@ -225,7 +225,7 @@ class AccessTest {
     }
 
     @Test
-    void aWatchThatIsNotAllowedGetsNoNumber() {
+    void deniedWatchGetsNoWatchId() {
         WatchRequest request = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("a"))

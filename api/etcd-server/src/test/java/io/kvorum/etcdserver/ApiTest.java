@@ -316,7 +316,7 @@ class ApiTest {
     }
 
     @Test
-    void aPasswordIsHashedHereWhateverHashTheClientSends() {
+    void serverHashesThePasswordAndIgnoresTheClientsHash() {
         AuthGrpc.AuthBlockingStub accounts = AuthGrpc.newBlockingStub(channel);
         var _ = accounts.userAdd(AuthUserAddRequest.newBuilder()
                 .setName("ann")

@@ -43,7 +43,7 @@ class ClusterTranscriptTest {
     private Path directory;
 
     @Test
-    void aSessionReadsTheSameAtAFollowerAndForTheWholeCluster() throws Exception {
+    void transcriptMatchesOnAFollowerAndForTheWholeCluster() throws Exception {
         assumeTrue(Commands.areThere(), "etcd and etcdctl are not installed");
         try (ExecutorService beside = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<List<String>> theirs = beside.submit(() -> lived(debian()));

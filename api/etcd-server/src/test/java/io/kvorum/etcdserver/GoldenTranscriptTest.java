@@ -32,12 +32,12 @@ class GoldenTranscriptTest {
     private Path directory;
 
     @Test
-    void aSessionReadsTheSameWithoutTls() {
+    void transcriptMatchesWithoutTls() {
         compare(null);
     }
 
     @Test
-    void aSessionReadsTheSameWithTlsAndClientCertificates() {
+    void transcriptMatchesWithTlsAndClientCertificates() {
         compare(TestKeys.in(directory.resolve("keys")));
     }
 

@@ -90,7 +90,7 @@ class JoinTest {
     }
 
     @Test
-    void aMemberJoinsALargeClusterUnderLoadAndGetsItsVoteAtOnce() throws InterruptedException {
+    void memberJoinsALargeClusterUnderLoadAndIsPromotedImmediately() throws InterruptedException {
         Member one = member(1);
         EmbeddedStore first = first(one);
         byte[] value = new byte[LARGE];
@@ -130,7 +130,7 @@ class JoinTest {
     }
 
     @Test
-    void aRemovedMemberServesNotEvenReads() {
+    void removedMemberRejectsEvenReads() {
         EmbeddedStore first = first(member(1));
         Member two = member(2);
         EmbeddedStore second = open(two, List.of());
@@ -164,7 +164,7 @@ class JoinTest {
     }
 
     @Test
-    void aMemberThatIsToVoteButHasNotStartedCostsNoMajority() {
+    void unstartedVotingMemberDoesNotBreakQuorum() {
         Member one = member(1);
         EmbeddedStore first = first(one);
         Member two = member(2);
@@ -198,7 +198,7 @@ class JoinTest {
     }
 
     @Test
-    void aMemberThatWasResetStaysTheOnlyOne() {
+    void resetMemberRemainsTheOnlyMember() {
         Member one = member(1);
         EmbeddedStore first = first(one);
         Member two = member(2);

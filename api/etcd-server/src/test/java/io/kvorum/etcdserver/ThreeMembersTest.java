@@ -87,7 +87,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void everyMemberServesEverything() {
+    void everyMemberServesAllRequests() {
         EtcdUnderTest.Ours leader = leader();
         List<EtcdUnderTest.Ours> followers =
                 members.stream().filter(member -> member != leader).toList();
@@ -127,7 +127,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void aRoleThatOneMemberAcknowledgedEveryOtherShows() {
+    void roleAcknowledgedByOneMemberIsVisibleOnAllOthers() {
         List<ManagedChannel> channels = members.stream()
                 .map(member -> NettyChannelBuilder.forAddress(
                                 member.server().addresses().getFirst())

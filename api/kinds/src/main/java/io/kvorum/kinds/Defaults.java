@@ -8,7 +8,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Defaults {
     private Defaults() {}
 
-    /** Changes the object in place. */
+    /** Applies the defaults to the object in place. */
     public static void apply(ResourceType type, Kind kind, ObjectNode object) {
         Normalizer.normalizeRequest(type.schema(), object);
         kind.setDefaults(object);

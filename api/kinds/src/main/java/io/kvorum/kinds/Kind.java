@@ -31,7 +31,7 @@ public interface Kind extends Strategy {
         return Set.of();
     }
 
-    /** The dotted paths of fields that never change. */
+    /** Returns the dotted paths of the immutable fields. */
     default List<String> fixedFields() {
         return List.of();
     }
@@ -80,17 +80,17 @@ public interface Kind extends Strategy {
         return Optional.empty();
     }
 
-    /** The table that kubectl prints. */
+    /** Returns the table layout that kubectl prints. */
     default TableLayout columns() {
         return TableLayout.PLAIN;
     }
 
-    /** The fields that lists and watches can select by, as they are stored. */
+    /** Returns the fields that field selectors support, in their stored form. */
     default FieldLabels selectableFields() {
         return FieldLabels.METADATA;
     }
 
-    /** @param type the version that is served */
+    /** @param type the served API version */
     default VersionConversion conversion(ResourceType type) {
         return new VersionConversion.OfApiVersion(type);
     }

@@ -36,13 +36,13 @@ public final class Kinds implements Catalogue {
     private final List<ResourceType> resources;
     private final Map<GroupVersionResource, ResourceType> customTypes = new HashMap<>();
     private final Map<GroupVersionResource, Kind> customKinds = new HashMap<>();
-    /** By the name of the schema of a whole object. */
+    /** The custom resources by the name of their top-level schema. */
     private final Map<String, CustomResource> customSchemas = new HashMap<>();
 
     /** By the names of the schemas requested so far. */
     private final Map<String, CustomResource> owners = new ConcurrentHashMap<>();
 
-    /** @param builtInKinds gives the kind of a resource; called when it is first needed, and perhaps more than once */
+    /** @param builtInKinds returns the kind of a resource; called lazily, possibly more than once */
     public Kinds(Catalogue builtIn, Function<GroupVersionResource, Kind> builtInKinds) {
         this(builtIn, builtInKinds, new ConcurrentHashMap<>(), List.of());
     }
@@ -72,7 +72,7 @@ public final class Kinds implements Catalogue {
         return new Kinds(builtIn, builtInKinds, loaded, fitting);
     }
 
-    /** Built-in groups first, then the others by name. */
+    /** Returns the built-in group versions first, then the others sorted by name. */
     private List<GroupVersion> allGroupVersions() {
         Map<String, List<GroupVersion>> groups = new LinkedHashMap<>();
         for (GroupVersion each : builtIn.groupVersions()) {

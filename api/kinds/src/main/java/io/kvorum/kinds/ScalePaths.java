@@ -21,7 +21,7 @@ public record ScalePaths(List<String> wanted, List<String> present, List<String>
         selector = List.copyOf(selector);
     }
 
-    /** The Scale of an object. */
+    /** Returns the Scale of an object. */
     public ObjectNode scale(ObjectNode object) {
         ObjectNode scale = Tree.object();
         scale.put("kind", "Scale").put("apiVersion", "autoscaling/v1");
@@ -40,7 +40,7 @@ public record ScalePaths(List<String> wanted, List<String> present, List<String>
         return path.toArray(String[]::new);
     }
 
-    /** A replication controller's selector is a plain map of labels, a custom resource's is text. */
+    /** Returns the selector as a string. A ReplicationController's selector is a label map; a custom resource's is a string. */
     private static String text(JsonNode selector) {
         if (selector.isMissingNode() || selector.isString()) {
             return selector.asString("");

@@ -4,11 +4,11 @@ package io.kvorum.kinds;
 public enum Trait {
     /** Its rules alone validate required fields and enumerations; the schema's are ignored. */
     VALIDATED_BY_RULES,
-    /** Its changes are not counted in {@code metadata.generation}. */
+    /** Changes do not increment {@code metadata.generation}. */
     WITHOUT_GENERATION,
     /** An update creates the object if it does not exist. */
     CREATED_BY_UPDATE,
-    /** An update must name the version that it replaces; for other kinds that is the client's choice. */
+    /** An update must specify a resourceVersion; for other kinds it is optional. */
     NEEDS_VERSION_TO_UPDATE,
     /** Each list item includes its kind and apiVersion, which untyped clients need. */
     NAMED_IN_LISTS

@@ -39,7 +39,7 @@ final class AddressNotationTest {
     }
 
     @Test
-    void anObjectKeepsTheAddressesItHas() {
+    void existingAddressesOfAnObjectAreKept() {
         String before = service("'externalIPs':['010.1.1.1']");
 
         assertThat(ValidationFixture.update(

@@ -28,7 +28,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void aPodGetsWhatKubectlShows() {
+    void podGetsTheDefaultsThatKubectlShows() {
         assertThat(defaulted(
                         "",
                         "Pod",
@@ -57,7 +57,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void probesAndVolumesAreFilled() {
+    void probesAndVolumesAreDefaulted() {
         ObjectNode pod = defaulted("", "Pod", "pods", """
                 {'spec':{'containers':[{'image':'a:1','livenessProbe':{'httpGet':{'port':80},'periodSeconds':5},
                 'env':[{'name':'N','valueFrom':{'fieldRef':{'fieldPath':'metadata.name'}}}]}],
@@ -77,7 +77,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void limitsBecomeRequestsAndHostNetworkPortsHostPorts() {
+    void requestsDefaultToLimitsAndHostPortsToHostNetworkPorts() {
         ObjectNode pod = defaulted(
                 "",
                 "Pod",
@@ -107,7 +107,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void aRecreatedDeploymentHasNoRollingUpdate() {
+    void recreateStrategyHasNoRollingUpdateDefaults() {
         assertThat(defaulted("apps", "Deployment", "deployments", "{'spec':{'strategy':{'type':'Recreate'}}}")
                         .at("/spec/strategy"))
                 .isEqualTo(Samples.json("{'type':'Recreate'}"));
@@ -143,7 +143,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void aNetworkPolicyWithEgressRulesConcernsBothDirections() {
+    void networkPolicyWithEgressRulesDefaultsToBothPolicyTypes() {
         assertThat(defaulted(
                                 "networking.k8s.io",
                                 "NetworkPolicy",
@@ -156,7 +156,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void defaultsAreStable() {
+    void defaultingIsIdempotent() {
         String json =
                 "{'metadata':{'name':'n'},'spec':{'template':{'spec':{'containers':[{'image':'a','livenessProbe':{}}],'volumes':[{}]}}}}";
         for (String plural : new String[] {"deployments", "statefulsets", "daemonsets", "replicasets"}) {

@@ -136,7 +136,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aDefinitionIsNamedAfterItsPluralAndGroup() {
+    void crdNameMustMatchItsPluralAndGroup() {
         String resource = "apiextensions.k8s.io/v1/customresourcedefinitions";
 
         assertThat(create(resource, DEFINITION)).isEmpty();
@@ -160,7 +160,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aConditionOfAWebhookMustCompileWhenItIsWritten() {
+    void webhookMatchConditionMustCompileOnWrite() {
         String resource = "admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
         String good = named(resource, WEBHOOK.replace("}]", ",'matchConditions':[{'name':'c','expression':'true'}]}]"));
         String bad = good.replace("'true'", "'object.'");
@@ -257,7 +257,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aBlockDeviceIsAVolumeThatIsNotMounted() {
+    void volumeDeviceMustReferToAVolumeThatIsNotMounted() {
         assertThat(create("v1/pods", named("v1/pods", """
             'spec':{'volumes':[{'name':'v','persistentVolumeClaim':{'claimName':'c'}}],'containers':[{'name':'a','image':'i',
              'volumeMounts':[{'name':'v','mountPath':'/v'}],
@@ -271,7 +271,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aVersionThatObjectsAreStoredInStaysInTheDefinition() {
+    void storedVersionCannotBeRemovedFromTheCrd() {
         String before = DEFINITION.substring(0, DEFINITION.length() - 1) + ",'status':{'storedVersions':['v1']}}";
         String after = before.replace("{'name':'v1'", "{'name':'v2'").replace("['v1']", "['v1','v2']");
 

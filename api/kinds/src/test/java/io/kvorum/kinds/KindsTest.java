@@ -16,7 +16,7 @@ final class KindsTest {
     }
 
     @Test
-    void addedGroupsFollowTheBuiltInOnesByNameAndTheirVersionsByPriority() {
+    void addedGroupsSortByNameAfterBuiltInGroupsAndVersionsByPriority() {
         Kinds more = Samples.KINDS.with(List.of(
                 custom("z.example.com", "v1", "things"),
                 custom("a.example.com", "v1beta1", "things"),

@@ -74,7 +74,7 @@ final class TablesTest {
     }
 
     @Test
-    void anUnknownKindShowsNameAndCreation() {
+    void unknownKindShowsNameAndCreationTime() {
         assertThat(cells("example.com", "widgets", "{'metadata':{'name':'w'," + MADE + "}}"))
                 .containsExactly("w", "2026-01-01T00:00:00Z");
     }
@@ -97,7 +97,7 @@ final class TablesTest {
     }
 
     @Test
-    void aRunningPodIsRunning() {
+    void runningPodShowsStatusRunning() {
         assertThat(cells("", "pods", """
                 {'metadata':{'name':'web','creationTimestamp':'2026-01-01T00:59:55Z'},
                 'spec':{'nodeName':'n1','containers':[{'name':'a'}]},
@@ -208,7 +208,7 @@ final class TablesTest {
     }
 
     @Test
-    void deploymentsAndServicesReadAsUpstreams() {
+    void deploymentAndServiceTablesMatchUpstream() {
         assertThat(
                         cells(
                                 "apps",
@@ -253,7 +253,7 @@ final class TablesTest {
     }
 
     @Test
-    void bindingsIngressesAndVolumesReadAsUpstreams() {
+    void bindingIngressAndVolumeTablesMatchUpstream() {
         assertThat(
                         cells(
                                 "rbac.authorization.k8s.io",
@@ -307,7 +307,7 @@ final class TablesTest {
         "P800D, 2y70d",
         "P3000D, 8y"
     })
-    void durationsShowTheUnitsThatMatter(Duration duration, String text) {
+    void durationsShowOnlySignificantUnits(Duration duration, String text) {
         assertThat(HumanDuration.of(duration)).isEqualTo(text);
     }
 }

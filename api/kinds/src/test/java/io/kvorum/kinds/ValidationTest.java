@@ -63,7 +63,7 @@ final class ValidationTest {
     }
 
     @Test
-    void anUnknownValueNamesTheSupportedOnes() {
+    void unsupportedValueErrorListsTheSupportedValues() {
         assertThat(createPod("'restartPolicy':'Sometimes','containers':[{'name':'a','image':'x'}]"))
                 .containsExactly("spec.restartPolicy: Unsupported value: \"Sometimes\": supported values: \"Always\","
                         + " \"OnFailure\", \"Never\"");
@@ -143,7 +143,7 @@ final class ValidationTest {
     }
 
     @Test
-    void anExistingTolerationMayLastLonger() {
+    void existingTolerationCanBeExtended() {
         String before = pod("'containers':[{'name':'a','image':'x:1'}],'tolerations':[{'key':'k','operator':'Exists',"
                 + "'effect':'NoExecute','tolerationSeconds':5}]");
 
@@ -178,7 +178,7 @@ final class ValidationTest {
     }
 
     @Test
-    void ephemeralContainersAreOnlyEverAdded() {
+    void ephemeralContainersCanOnlyBeAdded() {
         String one = "{'name':'d','image':'x','targetContainerName':'a'}";
         String other = "{'name':'e','image':'x'}";
 
@@ -235,7 +235,7 @@ final class ValidationTest {
     }
 
     @Test
-    void someFieldsNeverChange() {
+    void immutableFieldsCannotChange() {
         String storageClass = "{'metadata':{'name':'a'},'provisioner':'%s'}";
 
         assertThat(update(
@@ -340,7 +340,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aCronJobChecksScheduleZoneAndTemplate() {
+    void cronJobScheduleTimeZoneAndTemplateAreValidated() {
         String job =
                 "'spec':{'schedule':'%s','timeZone':'%s','jobTemplate':{'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'a','image':'i'}]}}}}}";
 
@@ -366,7 +366,7 @@ final class ValidationTest {
         "Z, unknown time zone Z",
         "'', timeZone must be nil or non-empty string"
     })
-    void aTimeZoneIsANameOfTheIanaList(String zone, @Nullable String problem) {
+    void timeZoneMustBeAnIanaName(String zone, @Nullable String problem) {
         String spec =
                 "'spec':{'schedule':'@daily','jobTemplate':{'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'a','image':'i'}]}}}},'timeZone':'"
                         + zone + "'}";
@@ -414,7 +414,7 @@ final class ValidationTest {
     }
 
     @Test
-    void secretsHoldWhatTheirTypeNeeds() {
+    void secretsMustHaveTheKeysThatTheirTypeRequires() {
         assertThat(create("v1", "secrets", named("'stringData':{'a':'b'}"))).isEmpty();
         assertThat(create("v1", "secrets", named("'type':'kubernetes.io/tls','data':{'tls.crt':''}")))
                 .containsExactly("data[tls.key]: Required value");
@@ -423,7 +423,7 @@ final class ValidationTest {
     }
 
     @Test
-    void rolesAndBindingsAreComplete() {
+    void rolesAndBindingsMustHaveRequiredFields() {
         assertThat(
                         create(
                                 "rbac.authorization.k8s.io/v1",
@@ -501,7 +501,7 @@ final class ValidationTest {
     }
 
     @Test
-    void anIngressMayNameItsClassTwiceButNotTwoClasses() {
+    void ingressClassFieldAndAnnotationMustMatch() {
         String ingress = "{'metadata':{'name':'a','namespace':'n','annotations':{'kubernetes.io/ingress.class':'%s'}},"
                 + "'spec':{'ingressClassName':'traefik','defaultBackend':{'service':{'name':'s','port':{'number':80}}}}}";
 
@@ -521,7 +521,7 @@ final class ValidationTest {
     }
 
     @Test
-    void identityAndFinalizersOfADeletedObjectStay() {
+    void identityAndFinalizersOfATerminatingObjectAreProtected() {
         String before =
                 "{'metadata':{'name':'a','namespace':'n','uid':'1','deletionTimestamp':'2026-01-01T00:00:00Z','finalizers':['x.y/z']}}";
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CachePreloader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachePreloader.class);
-    /** Kinds that are defined later are looked for as often. */
+    /** The interval between checks for newly defined kinds. */
     private static final Duration EVERY = Duration.ofSeconds(30);
 
     private final ServedKinds kinds;
@@ -43,7 +43,7 @@ final class CachePreloader implements AutoCloseable {
         }
     }
 
-    /** One round; what is in memory costs nothing. */
+    /** Runs one preload pass. Resources that are already cached cost nothing. */
     void load() {
         try {
             for (ResourceType type : kinds.now().resources()) {

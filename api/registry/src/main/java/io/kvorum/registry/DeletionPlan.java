@@ -62,7 +62,7 @@ sealed interface DeletionPlan {
         return next.equals(current) ? new Wait() : new Mark(next);
     }
 
-    /** A second delete may only hurry the first one. */
+    /** Handles a repeated delete, which may only shorten the grace period. */
     private static void shorten(Metadata metadata, long grace, DeleteOptions options) {
         OptionalLong known = metadata.deletionGraceSeconds();
         if (known.isPresent() && grace < known.getAsLong() && (options.graceSeconds() != null || grace == 0)) {

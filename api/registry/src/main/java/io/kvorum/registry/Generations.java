@@ -22,7 +22,7 @@ final class Generations {
                 || (counted != null && !Tree.at(next, "metadata", counted).equals(Tree.at(old, "metadata", counted)));
     }
 
-    /** Whether anything but metadata and status differs. */
+    /** Returns true if anything other than metadata and status differs. */
     private static boolean isChanged(ObjectNode next, ObjectNode old) {
         return !intent(next).equals(intent(old));
     }

@@ -26,12 +26,12 @@ final class ObjectRules {
         Defaults.apply(format.type(), format.kind(), object);
     }
 
-    /** @throws ApiException 422 that lists all that is wrong */
+    /** @throws ApiException 422 that lists all validation errors */
     void checkNew(ObjectFormat format, ObjectNode object) {
         reject(format.type(), object, validation.create(format.type(), format.kind(), object));
     }
 
-    /** @throws ApiException 422 that lists all that is wrong */
+    /** @throws ApiException 422 that lists all validation errors */
     void checkChanged(ObjectFormat format, WriteScope part, ObjectNode object, ObjectNode old) {
         ResourceType type = format.type();
         Kind kind = format.kind();

@@ -284,7 +284,7 @@ final class ObjectWriter {
         prepare(format, part, admitted, compared);
         options.gate().change(admitted, old);
         FieldTracker.undoInvalidChange(admitted, owners);
-        // Admission may change no more of it than the caller could.
+        // Admission may change only the part of the object that the caller may change.
         ObjectNode next = part.merged(admitted, old, type.hasStatus());
         ObjectRules.fill(format, next);
         OwnerReferences.removeDuplicates(next, options.gate());

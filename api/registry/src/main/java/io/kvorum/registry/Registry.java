@@ -122,7 +122,7 @@ public final class Registry implements AutoCloseable {
         return cache.size(type);
     }
 
-    /** The storage prefixes of the resources whose objects are in memory. */
+    /** Returns the storage prefixes of the cached resources. */
     Set<String> held() {
         return cache.held();
     }
@@ -181,19 +181,19 @@ public final class Registry implements AutoCloseable {
         return known;
     }
 
-    /** The kinds that are served now. */
+    /** Returns the currently served kinds. */
     public ServedKinds kinds() {
         return kinds;
     }
 
-    /** A built-in type that the server's own work needs. */
+    /** Returns a built-in type that the server itself requires. */
     public ResourceType type(GroupVersionResource id) {
         return kinds.resource(id)
                 .orElseThrow(
                         () -> new IllegalStateException("the registry does not define the kind " + id.qualified()));
     }
 
-    /** The object as a tree with its resourceVersion; the caller owns it. */
+    /** Returns the object as a tree with its resourceVersion. The caller owns the tree. */
     public ObjectNode tree(ResourceType type, StoredObject object) {
         return format(type).tree(object);
     }
@@ -218,12 +218,12 @@ public final class Registry implements AutoCloseable {
         });
     }
 
-    /** Reads an object as of now. */
+    /** Reads the most recent version of an object. */
     public GetResult get(ObjectPath path) {
         return get(path, "");
     }
 
-    /** @param resourceVersion empty for "as of now", 0 for "whatever is at hand", else "not older than" */
+    /** @param resourceVersion empty for the most recent version, 0 for any version, otherwise the oldest acceptable one */
     public GetResult get(ObjectPath path, String resourceVersion) {
         return StoreFailures.translated(() -> {
             LookupResult result = reader.seek(path, resourceVersion);
@@ -294,7 +294,7 @@ public final class Registry implements AutoCloseable {
         return ownership.afterUpdate(type, Tree.object(), object, manager, Metadata.time(clock.instant()));
     }
 
-    /** Deletes an object, or marks it when finalizers or a grace period hold it. */
+    /** Deletes an object, or marks it for deletion if it has finalizers or a grace period. */
     public DeleteResult delete(ObjectPath path, DeleteOptions delete, WriteOptions options) {
         return writing(() -> remover.delete(format(path.type()), path, delete, options));
     }

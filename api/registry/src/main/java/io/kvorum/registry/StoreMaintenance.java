@@ -71,7 +71,7 @@ final class StoreMaintenance implements AutoCloseable {
         }
     }
 
-    /** One round; what fails is tried again at the next one. */
+    /** Runs one maintenance pass. Failed steps are retried in the next pass. */
     void tick() {
         Fence term = fence;
         Revision reached = store.status().revision();

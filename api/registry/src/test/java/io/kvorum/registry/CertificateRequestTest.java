@@ -47,7 +47,7 @@ class CertificateRequestTest {
     }
 
     @Test
-    void itIsApprovedThroughItsOwnUrlAlone() {
+    void requestIsApprovedOnlyThroughTheApprovalSubresource() {
         assertThatThrownBy(() -> approve(WriteScope.STATUS))
                 .hasMessageContaining("updates may not add a condition of type \"Approved\"");
         assertThat(approve(WriteScope.APPROVAL).at("/status/conditions/0/type").stringValue())

@@ -55,7 +55,7 @@ class CustomKindsTest {
     }
 
     @Test
-    void aKindThatEntersIsStoredListedAndWatchedAsAnyOther() throws InterruptedException {
+    void registeredKindIsStoredListedAndWatchedLikeAnyOther() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             cluster.registry.kinds().serve(List.of(widgets()));
 

@@ -68,7 +68,7 @@ class DeletingTest {
     }
 
     @Test
-    void aNegativeGraceIsTheShortestOne() {
+    void negativeGracePeriodBecomesTheMinimum() {
         runningPod("a");
 
         DeleteResult deleted = cluster.registry.delete(
@@ -115,7 +115,7 @@ class DeletingTest {
     }
 
     @Test
-    void aSecondDeleteMayOnlyHurryTheFirst() {
+    void secondDeleteCanOnlyShortenTheGracePeriod() {
         runningPod("a");
         cluster.delete(cluster.pods, "a");
         ObjectPath path = cluster.path(cluster.pods, "a");
@@ -149,7 +149,7 @@ class DeletingTest {
     }
 
     @Test
-    void foregroundAndOrphanAreFinalizers() {
+    void foregroundAndOrphanDeletionAddFinalizers() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         cluster.registry.delete(
                 cluster.path(cluster.configMaps, "a"),

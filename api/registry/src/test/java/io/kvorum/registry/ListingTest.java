@@ -38,7 +38,7 @@ class ListingTest {
     }
 
     @Test
-    void aListIsOfOneNamespaceOrOfAll() {
+    void listCoversOneNamespaceOrAll() {
         fill(2);
         cluster.registry.create(cluster.configMaps, "other", configMap("z", "x"), WriteOptions.PLAIN);
         assertThat(cluster.names(cluster.configMaps, cluster.registry.list(cluster.configMaps, ListOptions.ALL)))
@@ -49,7 +49,7 @@ class ListingTest {
     }
 
     @Test
-    void pagesShowTheListAsItWasWhenTheFirstWasRead() {
+    void allPagesUseTheRevisionOfTheFirstPage() {
         fill(10);
         ObjectList first = cluster.registry.list(cluster.configMaps, ListOptions.ALL.page(4, ""));
         assertThat(first.remaining()).isEqualTo(6);
@@ -92,7 +92,7 @@ class ListingTest {
     }
 
     @Test
-    void anExactListShowsThePast() {
+    void exactListReturnsAnEarlierRevision() {
         fill(3);
         String then = cluster.store.status().revision().toString();
         fill1("later");
@@ -121,7 +121,7 @@ class ListingTest {
     }
 
     @Test
-    void aMatchNeedsAResourceVersion() {
+    void resourceVersionMatchRequiresAResourceVersion() {
         assertThatThrownBy(() -> cluster.registry.list(cluster.configMaps, ListOptions.ALL.at("", "Exact")))
                 .hasMessageContaining("resourceVersionMatch is forbidden unless resourceVersion is provided");
     }

@@ -60,7 +60,7 @@ class ServicesTest {
     }
 
     @Test
-    void anUpdateThatLeavesTheAddressOutKeepsIt() {
+    void updateWithoutClusterIpKeepsIt() {
         ObjectNode made = cluster.create(cluster.services, service("s", ",'type':'NodePort'"));
         ObjectNode updated = cluster.update(
                 cluster.services, "s", current -> service("s", ",'type':'NodePort','selector':{'app':'x'}"));
@@ -74,7 +74,7 @@ class ServicesTest {
     }
 
     @Test
-    void aServiceThatIsNoLongerOpenOnNodesGivesItsPortsBack() {
+    void serviceThatNoLongerUsesNodePortsReleasesThem() {
         ObjectNode made = cluster.create(cluster.services, service("s", ",'type':'LoadBalancer'"));
 
         ObjectNode changed = cluster.update(cluster.services, "s", current -> typed(current, "ClusterIP"));
@@ -91,7 +91,7 @@ class ServicesTest {
     }
 
     @Test
-    void aServiceThatLosesItsOutsideAddressesNeedsNoPolicyForThem() {
+    void serviceThatLosesItsExternalAddressesNeedsNoExternalTrafficPolicy() {
         cluster.create(cluster.services, service("s", ",'externalIPs':['192.0.2.1']"));
 
         ObjectNode changed = cluster.update(cluster.services, "s", current -> {
@@ -103,7 +103,7 @@ class ServicesTest {
     }
 
     @Test
-    void aServiceThatBecomesANameGivesItsAddressBackAndMayGetOneAgain() {
+    void externalNameServiceReleasesItsClusterIpAndCanGetOneAgain() {
         ObjectNode made = cluster.create(cluster.services, service("s", ""));
 
         ObjectNode named = cluster.update(cluster.services, "s", current -> {
@@ -151,7 +151,7 @@ class ServicesTest {
     }
 
     @Test
-    void oneNodePortForBothProtocolsStays() {
+    void nodePortSharedByBothProtocolsIsKept() {
         ObjectNode service = json("""
             {'apiVersion':'v1','kind':'Service','metadata':{'name':'dns'},'spec':{'type':'NodePort','ports':[
              {'name':'t','port':53,'nodePort':30053},{'name':'u','port':53,'protocol':'UDP','nodePort':30053}]}}\
@@ -168,7 +168,7 @@ class ServicesTest {
     }
 
     @Test
-    void aHealthPortOfZeroIsTheOneThatTheServiceHas() {
+    void zeroHealthCheckNodePortKeepsTheCurrentPort() {
         ObjectNode made = cluster.create(
                 cluster.services, service("s", ",'type':'LoadBalancer','externalTrafficPolicy':'Local'"));
 
@@ -183,7 +183,7 @@ class ServicesTest {
     }
 
     @Test
-    void aFurtherRangeGivesAddressesWhileItStays() {
+    void additionalServiceCidrProvidesAddressesWhileItExists() {
         ResourceType cidrs = Cluster.type("networking.k8s.io/v1", "servicecidrs");
         ObjectNode chosen = service("s", ",'clusterIP':'10.99.0.7'");
         assertThatThrownBy(() -> cluster.create(cluster.services, chosen.deepCopy()))
@@ -279,7 +279,7 @@ class ServicesTest {
     }
 
     @Test
-    void addressesAreWrittenAsPeopleExpectThem() {
+    void addressesUseTheConventionalNotation() {
         assertThat(ServiceRange.parse("10.43.0.0/16").address(10)).isEqualTo("10.43.0.10");
         assertThat(ServiceRange.parse("2001:cafe:43::/112").address(10)).isEqualTo("2001:cafe:43::a");
     }

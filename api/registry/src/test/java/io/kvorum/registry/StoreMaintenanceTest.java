@@ -34,7 +34,7 @@ class StoreMaintenanceTest {
     }
 
     @Test
-    void historyOlderThanTheLastRoundIsForgotten() {
+    void historyOlderThanTheLastRoundIsCompacted() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         StoreMaintenance housekeeping = after(Duration.ZERO);
         housekeeping.tick();
@@ -57,7 +57,7 @@ class StoreMaintenanceTest {
     }
 
     @Test
-    void onlyTheLeaderTidiesUp() {
+    void onlyTheLeaderRunsMaintenance() {
         event("old", "2026-05-04T03:02:01Z");
         new StoreMaintenance(
                         cluster.store,

@@ -30,7 +30,7 @@ class UnreadableObjectsTest {
     }
 
     @Test
-    void oneValueDoesNotSpoilTheListOfItsKind() {
+    void unreadableObjectDoesNotFailTheList() {
         cluster.create(cluster.configMaps, Cluster.configMap("a", "1"));
         damage("b");
         cluster.create(cluster.configMaps, Cluster.configMap("c", "1"));
@@ -65,7 +65,7 @@ class UnreadableObjectsTest {
     }
 
     @Test
-    void itCanOnlyBeDeleted() {
+    void unreadableObjectCanOnlyBeDeleted() {
         damage("a");
 
         assertThatThrownBy(() -> cluster.get(cluster.configMaps, "a"))

@@ -88,7 +88,7 @@ class WatchingTest {
     }
 
     @Test
-    void aWatchBehindARevisionShowsWhatCameAfterIt() throws InterruptedException {
+    void watchFromARevisionReturnsLaterChanges() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             cluster.registry.list(cluster.configMaps, ListOptions.ALL);
             ObjectNode first = cluster.create(cluster.configMaps, configMap("a", "1"));
@@ -196,7 +196,7 @@ class WatchingTest {
     }
 
     @Test
-    void soItIsOnTheStoreThatServersHave(@TempDir Path folder) throws InterruptedException {
+    void replayedWatchEqualsAListWithTheOnDiskStore(@TempDir Path folder) throws InterruptedException {
         for (long seed = 1; seed <= 3; seed++) {
             try (Cluster cluster = Cluster.onDisk(folder.resolve("seed-" + seed))) {
                 follow(cluster, new Random(seed), "seed " + seed);

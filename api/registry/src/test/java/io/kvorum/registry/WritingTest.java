@@ -42,7 +42,7 @@ class WritingTest {
     }
 
     @Test
-    void aNewObjectGetsUidTimeAndResourceVersionAndNoStatusOfTheClients() {
+    void createSetsUidTimestampAndResourceVersionAndDropsTheStatus() {
         ObjectNode deployment = deployment("web");
         deployment.withObjectProperty("metadata").put("uid", "mine").put("generation", 7);
         deployment.putObject("status").put("replicas", 9);
@@ -128,7 +128,7 @@ class WritingTest {
     }
 
     @Test
-    void ofSomeKindsAnUpdateMustNameItsVersion() {
+    void someKindsRequireAResourceVersionOnUpdate() {
         ResourceType leases = Cluster.type("coordination.k8s.io/v1", "leases");
         cluster.create(leases, json("{'metadata':{'name':'a'},'spec':{'holderIdentity':'me'}}"));
 
@@ -157,7 +157,7 @@ class WritingTest {
     }
 
     @Test
-    void anUpdateCannotChangeWhatTheServerDecided() {
+    void updateCannotChangeServerManagedFields() {
         ObjectNode made = cluster.create(cluster.configMaps, configMap("a", "1"));
         ObjectNode updated = cluster.update(cluster.configMaps, "a", current -> {
             ((ObjectNode) current.get("metadata")).put("creationTimestamp", "1999-01-01T00:00:00Z");
@@ -270,7 +270,7 @@ class WritingTest {
     }
 
     @Test
-    void aResizeChangesTheResourcesOfAPodsContainersAlone() {
+    void resizeChangesOnlyContainerResources() {
         String spec = "{'containers':[{'name':'c','image':'%s','resources':{'requests':{'cpu':'%s'}}}]}";
         ObjectNode small = pod("a");
         small.set("spec", json(spec.formatted("one", "1")));
@@ -288,7 +288,7 @@ class WritingTest {
     }
 
     @Test
-    void theResourcesOfAPodAsAWholeDecideItsQualityOfService() {
+    void podLevelResourcesDetermineTheQosClass() {
         String whole = "{'resources':{'requests':{'cpu':'1','memory':'1Gi'},'limits':{'cpu':'1','memory':'%s'}},"
                 + "'containers':[{'name':'c'}]}";
 
@@ -297,7 +297,7 @@ class WritingTest {
     }
 
     @Test
-    void writersThatRaceAllSucceedWhenTheyDoNotInsist() throws Exception {
+    void concurrentUnconditionalUpdatesAllSucceed() throws Exception {
         cluster.create(cluster.configMaps, json("""
             {'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'counter'},'data':{'n':'0'}}\
             """));
@@ -326,7 +326,7 @@ class WritingTest {
     }
 
     @Test
-    void ofWritersThatInsistOnTheSameVersionOneWins() throws Exception {
+    void onlyOneConcurrentUpdateOfAResourceVersionSucceeds() throws Exception {
         ObjectNode first = cluster.create(cluster.configMaps, configMap("a", "0"));
         String version = first.at("/metadata/resourceVersion").stringValue();
         List<Future<Boolean>> wins = new ArrayList<>();
@@ -491,7 +491,7 @@ class WritingTest {
     }
 
     @Test
-    void aDeposedLeadersWriteFails() {
+    void formerLeadersWriteFails() {
         WriteOptions fenced = new WriteOptions(false, 7L, WriteAdmission.OPEN);
         assertStatus(
                 () -> cluster.registry.create(cluster.configMaps, "default", configMap("a", "1"), fenced),

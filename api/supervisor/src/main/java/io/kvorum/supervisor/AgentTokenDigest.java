@@ -16,7 +16,7 @@ public final class AgentTokenDigest {
 
     private AgentTokenDigest() {}
 
-    /** @param agentPassword the server's own where there is no agent token */
+    /** @param agentPassword the server password if there is no agent token */
     public static String of(String serverPassword, String agentPassword) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

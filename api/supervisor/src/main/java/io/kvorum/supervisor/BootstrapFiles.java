@@ -48,7 +48,7 @@ public final class BootstrapFiles {
         return files;
     }
 
-    /** The document of what is there. */
+    /** Returns a document that contains the existing files. */
     public byte[] read() throws IOException {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         for (Map.Entry<String, String> entry : FILES.entrySet()) {
@@ -64,7 +64,7 @@ public final class BootstrapFiles {
         return document.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Writes the files that the document holds; what it does not name stays as it is. */
+    /** Writes the files in the document and leaves all others unchanged. */
     public void write(byte[] document) throws IOException {
         JsonNode files;
         try {

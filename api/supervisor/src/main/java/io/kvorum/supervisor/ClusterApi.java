@@ -24,7 +24,7 @@ public final class ClusterApi {
         this.call = LocalCall.to(api, supervisor.chain()).withAnswerDeadline(LIMIT);
     }
 
-    /** Empty when there is no such object. */
+    /** Returns the object; empty if it does not exist. */
     public Optional<ObjectNode> find(String path) throws IOException {
         Answer answer = send("GET", path, null);
         if (answer.status() == 404) {
@@ -33,7 +33,7 @@ public final class ClusterApi {
         return Optional.of(answer.expectSuccess());
     }
 
-    /** @return false when there is such an object already */
+    /** @return false if the object already exists */
     public boolean create(String collection, ObjectNode object) throws IOException {
         Answer answer = send("POST", collection, object);
         if (answer.status() == 409) {
@@ -43,7 +43,7 @@ public final class ClusterApi {
         return true;
     }
 
-    /** @return false when the object is not there any more, or not as it was */
+    /** @return false if the object was deleted or modified concurrently */
     public boolean replace(String path, ObjectNode object) throws IOException {
         Answer answer = send("PUT", path, object);
         if (answer.status() == 409 || answer.status() == 404) {
@@ -64,7 +64,7 @@ public final class ClusterApi {
                 .expectSuccess();
     }
 
-    /** An object that is not there is no error. */
+    /** Deletes the object. A missing object is not an error. */
     public void delete(String path) throws IOException {
         Answer answer = send("DELETE", path, null);
         if (answer.status() != 404) {

@@ -23,7 +23,7 @@ public record ClusterSettings(
         String flannelBackend,
         boolean leadsServices,
         SortedMap<String, String> critical) {
-    /** Our own member of the document; the others bear K3s's names. */
+    /** The only Kvorum-specific field of the document; the others use K3s's names. */
     public static final String CRITICAL = "KvorumCriticalFlags";
 
     /** The flag that selects how servers reach nodes. */

@@ -26,7 +26,7 @@ public record JoinTokens(Supplier<String> serverPassword, Supplier<String> agent
         return MessageDigest.isEqual(expected.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Hides both. */
+    /** Redacts both tokens. */
     @Override
     public String toString() {
         return "JoinTokens[]";

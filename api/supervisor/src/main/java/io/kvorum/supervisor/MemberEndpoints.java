@@ -68,7 +68,7 @@ public final class MemberEndpoints {
         var list = document.putArray("members");
         for (StoreMember member : all) {
             ObjectNode item = list.addObject();
-            // etcd's JSON: an unsigned number
+            // etcd's JSON represents the ID as an unsigned number
             item.put("ID", new BigInteger(member.id(), 16));
             item.put("name", member.name());
             member.peerUrls().forEach(item.putArray("peerURLs")::add);

@@ -32,7 +32,7 @@ public final class NodeTunnels implements AutoCloseable {
     private static final int TUNNELS_OF_A_NODE = 4;
 
     private final RandomGenerator random;
-    /** The newest first: an older one may be dead already. */
+    /** The tunnels of each node, newest first, because an older one may already be disconnected. */
     private final Map<String, Deque<Tunnel>> tunnels = new HashMap<>();
 
     private final Map<String, ServerSocket> listeners = new HashMap<>();
@@ -90,7 +90,7 @@ public final class NodeTunnels implements AutoCloseable {
         }
     }
 
-    /** The port on 127.0.0.1 that leads to the node's kubelet; empty without a tunnel. */
+    /** Returns the port on 127.0.0.1 that forwards to the node's kubelet; empty if the node has no tunnel. */
     public synchronized OptionalInt listener(String node) {
         if (!tunnels.containsKey(node)) {
             return OptionalInt.empty();

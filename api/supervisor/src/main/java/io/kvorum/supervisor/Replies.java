@@ -19,7 +19,7 @@ final class Replies {
         exchange.respond(200, "application/json", bytes(document.toString()));
     }
 
-    /** A Kubernetes Status, which kubectl and K3s's agents show as text. */
+    /** Sends the rejection as a Kubernetes Status, which kubectl and K3s agents show as text. */
     static void rejection(Exchange exchange, RequestRejected rejection) throws IOException {
         ObjectNode status = JsonMapper.shared().createObjectNode();
         status.put("kind", "Status").put("apiVersion", "v1");

@@ -12,7 +12,7 @@ public interface ServerComponent extends AutoCloseable {
 
     default void start() {}
 
-    /** Rows for the supervisor's table. */
+    /** Returns the routes that this component adds to the supervisor. */
     default List<Route> routes() {
         return List.of();
     }

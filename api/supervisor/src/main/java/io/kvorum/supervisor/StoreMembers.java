@@ -17,7 +17,7 @@ public interface StoreMembers {
         }
     }
 
-    /** 16 hex digits. */
+    /** Returns the cluster ID as 16 hex digits. */
     String clusterId();
 
     List<StoreMember> all();

@@ -30,7 +30,7 @@ public final class Supervisor implements Endpoint {
     private static final String DATABASE = "/db/";
     private static final String API_SERVERS = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes";
     private static final List<String> ANY_METHOD = List.of();
-    /** K3s's bounds, so that a whole site that starts at once does not drown its servers. */
+    /** K3s's limits on concurrent join requests, so that many nodes starting at once do not overload the servers. */
     private static final int READING = 20;
 
     private static final int WRITING = 10;
@@ -210,7 +210,7 @@ public final class Supervisor implements Endpoint {
         return colon < 0 ? host : host.substring(0, colon);
     }
 
-    /** {@code ["10.0.0.1:6443", ...]}, of the servers that run now. */
+    /** Responds with the addresses of the running API servers, as {@code ["10.0.0.1:6443", ...]}. */
     private void apiServers(Exchange exchange) throws IOException {
         ArrayNode list = JsonMapper.shared().createArrayNode();
         JsonNode slice = parts.cluster()

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 public record SupervisorCaller(Role role, @Nullable String nodeName) {
     /** The type of credential that it presented. */
     public enum Role {
-        /** Nothing. */
+        /** Not authenticated. */
         ANONYMOUS,
-        /** The server token. */
+        /** Authenticated with the server token. */
         SERVER,
-        /** The agent token, or a bootstrap token. */
+        /** Authenticated with the agent token or a bootstrap token. */
         AGENT,
-        /** The certificate of a node that has joined. */
+        /** Authenticated with the certificate of a node that has joined. */
         NODE,
-        /** The certificate of an administrator. */
+        /** Authenticated with an administrator's certificate. */
         ADMINISTRATOR
     }
 

@@ -205,7 +205,7 @@ class SupervisorTest {
     }
 
     @Test
-    void theAddressThatANodeJoinedByIsLearned() throws IOException {
+    void addressThatANodeUsedToJoinIsRecorded() throws IOException {
         call("GET", "/v1-k3s/config", headers("node", "for-agents").set("Host", "lb.example:6443"), new byte[0]);
         call("GET", "/v1-k3s/config", headers("node", "wrong").set("Host", "evil.example:6443"), new byte[0]);
 
@@ -228,14 +228,14 @@ class SupervisorTest {
     }
 
     @Test
-    void anOldAgentWithoutARequestGetsAKeyAsWell() throws IOException {
+    void oldAgentWithoutACsrAlsoGetsAKey() throws IOException {
         Answer answer = call("GET", "/v1-k3s/client-kube-proxy.crt", headers("node", "for-agents"), new byte[0]);
 
         assertThat(answer.body()).contains("BEGIN CERTIFICATE").contains("PRIVATE KEY");
     }
 
     @Test
-    void aNodesNameBelongsToItsFirstPasswordAsLongAsTheNodeIsThere() throws IOException {
+    void nodeNameIsBoundToItsFirstPasswordWhileTheNodeExists() throws IOException {
         byte[] request = CertificateRequest.of(CertificateAuthority.newKeys(), "h2");
         assertThat(post("/v1-k3s/client-kubelet.crt", "h2", "secret", request).status())
                 .isEqualTo(200);
@@ -255,7 +255,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aNodeRenewsByItsCertificateForItselfAlone() throws IOException {
+    void nodeCertificateAuthorizesRenewalOnlyForThatNode() throws IOException {
         X509Certificate h2 = certificates
                 .clientCa()
                 .issue(LeafProfile.client("system:node:h2", "system:nodes"))
@@ -271,7 +271,7 @@ class SupervisorTest {
     }
 
     @Test
-    void anAdministratorsCertificateOpensSnapshotsButNotTheClustersKeysNorItsToken() throws IOException {
+    void adminCertificateGrantsAccessToSnapshotsButNotClusterKeysOrToken() throws IOException {
         X509Certificate admin = certificates.admin().certificate();
         assertThat(call("GET", "/db/further", new Headers(), new byte[0], admin).status())
                 .isEqualTo(200);

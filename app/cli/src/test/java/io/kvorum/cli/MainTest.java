@@ -36,7 +36,7 @@ final class MainTest {
     }
 
     @Test
-    void anErrorFailsTheCommandToo() {
+    void errorAlsoFailsTheCommand() {
         var said = new StringWriter();
 
         assertThat(Main.execute(new CommandLine(new Broken()).setErr(new PrintWriter(said))))

@@ -44,7 +44,7 @@ final class TokenCommandTest {
     }
 
     @Test
-    void helpAndVersionAreFoundWhereK3sHasThem() {
+    void helpAndVersionOptionsMatchK3s() {
         assertThat(said("help", "etcd-snapshot")).contains("prune");
         assertThat(said("-v")).isEqualTo(said("--version")).contains(" version v");
         assertThat(VersionLine.firstLine("k3s", new Version("v1.36.0+kvorum7.1a2b3c4d", "1a2b3c4d5e6f")))

@@ -10,7 +10,7 @@ public record ClusterNetwork(
         int lastNodePort,
         String clusterDns,
         String clusterDomain) {
-    /** K3s's defaults. */
+    /** The default network settings of K3s. */
     public static final ClusterNetwork STANDARD = new ClusterNetwork(
             IpNetwork.parse("10.42.0.0/16"),
             IpNetwork.parse("10.43.0.0/16"),

@@ -87,7 +87,7 @@ final class LeaderTasks implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("leader-tasks").start(this::run);
     }
 
-    /** Called by the store. */
+    /** Queues a leadership change reported by the datastore. The fence is null if this server is not the leader. */
     void leadership(@Nullable Fence fence) {
         announce(new Change(fence, false));
     }

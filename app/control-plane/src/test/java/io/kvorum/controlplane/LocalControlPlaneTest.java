@@ -27,7 +27,7 @@ class LocalControlPlaneTest {
     private Path directory;
 
     @Test
-    void aDeploymentGetsItsPodsAndEverythingOutlivesARestart() throws Exception {
+    void deploymentGetsItsPodsAndAllObjectsSurviveARestart() throws Exception {
         try (LocalControlPlane plane = LocalControlPlane.start(directory);
                 KubernetesClient client = plane.client()) {
             client.resource(new ConfigMapBuilder()

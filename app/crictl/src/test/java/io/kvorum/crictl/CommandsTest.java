@@ -49,7 +49,7 @@ class CommandsTest {
     }
 
     @Test
-    void onlyRunningContainersAreStoppedWithAll() {
+    void allFlagStopsOnlyRunningContainers() {
         has("up", ContainerState.CONTAINER_RUNNING, "");
         has("down", ContainerState.CONTAINER_EXITED, "");
 
@@ -187,7 +187,7 @@ class CommandsTest {
     }
 
     @Test
-    void aMissingSocketIsExplained() {
+    void missingSocketProducesAClearError() {
         CrictlRunner.Result result = player.run("-r", "unix:///nowhere/cri.sock", "ps");
 
         assertThat(result.exitCode()).isEqualTo(1);

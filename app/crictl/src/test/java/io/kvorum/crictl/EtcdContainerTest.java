@@ -39,12 +39,12 @@ class EtcdContainerTest {
     }
 
     @Test
-    void itHasTheSameIdEachTime() {
+    void containerIdIsStable() {
         assertThat(id()).matches("[0-9a-f]{64}").isEqualTo(id());
     }
 
     @Test
-    void filtersApplyToIt() {
+    void filtersApplyToTheEtcdContainer() {
         assertThat(player.out("ps", "-aq", "--name", "^web$")).isEmpty();
         assertThat(player.out("ps", "-aq", "--state", "created")).isEmpty();
         assertThat(player.out("ps", "-aq", "--label", "component=etcd")).isNotEmpty();
@@ -61,7 +61,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void etcdctlRunsInItAndNothingElseDoes() {
+    void onlyEtcdctlCanRunInTheContainer() {
         assertThat(player.out("exec", id(), "etcdctl", "version")).contains("etcdctl version");
         assertThat(player.out("exec", id().substring(0, 13), "/usr/local/bin/etcdctl", "version"))
                 .contains("etcdctl version");
@@ -85,7 +85,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void itCanBeInspectedButNotStoppedOrRemoved() {
+    void containerCanBeInspectedButNotStoppedOrRemoved() {
         assertThat(player.out("inspect", id())).contains("\"member\": \"node-1-0123abcd\"");
         String pod = player.out("pods", "-q").strip();
         assertThat(player.out("inspectp", pod)).contains("\"namespace\": \"kube-system\"");
@@ -123,7 +123,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void aNodeWithoutEtcdShowsNone() throws Exception {
+    void nodeWithoutEtcdListsNoEtcdContainer() throws Exception {
         Files.delete(directory.resolve("server/tls/etcd/client.key"));
 
         assertThat(player.out("ps", "-aq")).isEmpty();

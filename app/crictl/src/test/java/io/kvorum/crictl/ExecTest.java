@@ -45,7 +45,7 @@ class ExecTest {
     }
 
     @Test
-    void theCommandsExitCodeIsOurs() throws Exception {
+    void execReturnsTheCommandsExitCode() throws Exception {
         try (StreamingServer server = new StreamingServer(7, false)) {
             runtime.streamUrl = server.url();
 
@@ -73,7 +73,7 @@ class ExecTest {
     }
 
     @Test
-    void aTerminalNeedsInput() {
+    void ttyRequiresStdin() {
         assertThat(player.run("exec", "-t", "c", "sh").err()).contains("--tty needs --interactive");
         assertThat(player.run("exec", "c").err()).contains("exec needs a CONTAINER-ID and a COMMAND");
     }

@@ -85,7 +85,7 @@ class FormatsTest {
     }
 
     @Test
-    void runningContainersAreATable() {
+    void runningContainersArePrintedAsATable() {
         assertThat(player.out("ps")).isEqualTo("""
                 CONTAINER           IMAGE               CREATED             STATE               NAME                ATTEMPT             POD ID              POD                 NAMESPACE
                 1111111111111       1111111111111       3 hours ago         Running             web                 2                   3333333333333       web-0               shop
@@ -93,7 +93,7 @@ class FormatsTest {
     }
 
     @Test
-    void allContainersAreShownYoungestFirst() {
+    void allContainersAreListedNewestFirst() {
         assertThat(player.out("ps", "-aq")).isEqualTo(WEB + "\n" + JOB + "\n");
         assertThat(player.out("ps", "-l", "-q")).isEqualTo(WEB + "\n");
         assertThat(player.out("ps", "--last=2", "-q")).isEqualTo(WEB + "\n" + JOB + "\n");
@@ -116,7 +116,7 @@ class FormatsTest {
     }
 
     @Test
-    void containersAreShownAsJsonOfProtobuf() {
+    void containersArePrintedAsProtobufJson() {
         runtime.containers.set(
                 1,
                 runtime.containers.get(1).toBuilder()
@@ -155,7 +155,7 @@ class FormatsTest {
     }
 
     @Test
-    void podsAreATable() {
+    void podsArePrintedAsATable() {
         assertThat(player.out("pods")).isEqualTo("""
                 POD ID              CREATED              STATE               NAME                NAMESPACE           ATTEMPT             RUNTIME
                 3333333333333       About a minute ago   Ready               web-0               shop                0                   (default)
@@ -164,7 +164,7 @@ class FormatsTest {
     }
 
     @Test
-    void imagesAreATableWithALineForEachTag() {
+    void imagesArePrintedAsATableWithOneRowPerTag() {
         assertThat(player.out("images")).isEqualTo("""
                 IMAGE                       TAG                 IMAGE ID            SIZE
                 docker.io/library/busybox   <none>              3333333333333       742kB

@@ -15,7 +15,7 @@ class RestartedRuntimeTest {
 
     /** The second runtime simulates the first one after its restart. */
     @Test
-    void aRuntimeThatWasRestartedBetweenTwoCallsIsReachedAgain() throws Exception {
+    void clientReconnectsAfterARuntimeRestart() throws Exception {
         try (FakeRuntime before = new FakeRuntime(directory);
                 FakeRuntime after = new FakeRuntime(directory);
                 RuntimeChannel again = new RuntimeChannel(after.socket);

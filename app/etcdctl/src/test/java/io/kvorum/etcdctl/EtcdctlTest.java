@@ -45,7 +45,7 @@ class EtcdctlTest {
     }
 
     @Test
-    void withoutACommandTheHelpNamesAllOfThem() {
+    void helpListsAllCommandsIfNoneIsGiven() {
         assertThat(run(Map.of())).isZero();
         assertThat(out.toString(UTF_8)).contains("endpoint health", "snapshot save", "auth status", "--cacert");
     }

@@ -56,7 +56,7 @@ final class BoundedPipe {
         }
     }
 
-    /** The writer has written everything. */
+    /** Signals that the writer has finished. */
     void end() {
         lock.lock();
         try {

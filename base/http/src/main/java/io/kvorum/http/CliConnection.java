@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 public final class CliConnection {
     private CliConnection() {}
 
-    /** Not yet connected. */
+    /** Creates a connection to the address without connecting it. */
     public static HttpURLConnection to(URI address, SSLContext tls, Duration connectLimit, Duration answerLimit)
             throws IOException {
         HttpsURLConnection.setDefaultSSLSocketFactory(new DeferredSocketFactory());

@@ -11,25 +11,25 @@ import java.util.List;
  * calls.
  */
 public interface Exchange {
-    /** Upper case, such as {@code GET}. */
+    /** Returns the HTTP method in upper case, such as {@code GET}. */
     String method();
 
-    /** The decoded path, such as {@code /api/v1/pods}; never with a query. */
+    /** Returns the decoded path without the query, such as {@code /api/v1/pods}. */
     String path();
 
-    /** The raw, still encoded path, for proxying. */
+    /** Returns the undecoded path, for proxying. */
     String rawPath();
 
-    /** The raw query without the question mark; empty if there is none. */
+    /** Returns the undecoded query without the question mark; empty if there is none. */
     String rawQuery();
 
-    /** The decoded query parameters in the order they came. */
+    /** Returns the decoded query parameters in request order. */
     QueryParameters query();
 
-    /** Request headers; names are case-insensitive. */
+    /** Returns the request headers, whose names are case-insensitive. */
     Headers requestHeaders();
 
-    /** The verified chain of the caller's TLS certificate, leaf first; empty without one. */
+    /** Returns the client's verified TLS certificate chain, leaf first; empty if there is none. */
     List<X509Certificate> peerCertificates();
 
     /** The client address for logs and auditing, such as {@code 10.0.0.1:43210}; {@code in-process} for Kvorum's own components. */
@@ -38,7 +38,7 @@ public interface Exchange {
     /** Returns the request body; reading past the listener's limit throws {@link BodyTooLarge}. */
     InputStream body() throws IOException;
 
-    /** Response headers; may be changed until {@link #respond} is called. */
+    /** Returns the response headers, which can be modified until {@link #respond} is called. */
     Headers responseHeaders();
 
     /**
@@ -67,7 +67,7 @@ public interface Exchange {
         void close();
     }
 
-    /** Sends a whole small response. */
+    /** Sends a complete response with a small body. */
     default void respond(int status, String contentType, byte[] body) throws IOException {
         responseHeaders().set("Content-Type", contentType);
         responseHeaders().set("Content-Length", Integer.toString(body.length));

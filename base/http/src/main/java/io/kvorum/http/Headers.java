@@ -49,7 +49,7 @@ public final class Headers {
         return this;
     }
 
-    /** Replaces every field of this name. */
+    /** Replaces all values of the named header. */
     public Headers set(String name, String value) {
         remove(name);
         return add(name, value);

@@ -23,7 +23,7 @@ public record HttpConfig(
         int compressAboveBytes) {
     /** Enough for a bearer token with many groups and for a dashboard's cookies. */
     private static final int DEFAULT_HEADER_BYTES = 64 * 1024;
-    /** As long as Go clients keep an unused connection. */
+    /** Matches the time for which Go clients keep an idle connection open. */
     private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(90);
 
     private static final int DEFAULT_MAX_CONNECTIONS = 4000;

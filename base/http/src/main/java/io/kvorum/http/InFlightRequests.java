@@ -53,7 +53,7 @@ final class InFlightRequests {
         }
     }
 
-    /** @return whether none was left before the deadline (and before an interrupt) */
+    /** @return true if all requests finished before the deadline and before any interrupt */
     boolean awaitNone(Duration deadline) {
         long nanosLeft = deadline.toNanos();
         lock.lock();

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /** Configures and runs a Jetty server; no other class sets Jetty's options. Started and stopped once. */
 final class JettyListener {
     private static final Logger log = LoggerFactory.getLogger(JettyListener.class);
-    /** A client of the API keeps one connection with a stream per watch: upstream's 250 is small for dashboards. */
+    /** An API client uses one connection with a stream per watch, and upstream's limit of 250 is low for dashboards. */
     private static final int MAX_STREAMS = 1000;
 
     private static final int RESPONSE_HEADER_BYTES = 32 * 1024;
@@ -112,7 +112,7 @@ final class JettyListener {
         connectors.forEach(ServerConnector::close);
     }
 
-    /** These threads only move bytes; requests run on virtual threads. Each connector holds two of them. */
+    /** Creates the I/O thread pool, of which each connector occupies two threads. Requests run on virtual threads. */
     private static QueuedThreadPool threads(int listeners) {
         QueuedThreadPool pool = new QueuedThreadPool(2 * listeners + 8, 2 * listeners + 1);
         pool.setName("http");

@@ -34,7 +34,7 @@ public final class LocalCall {
         this.answerDeadline = answerDeadline;
     }
 
-    /** @param identity the chain the endpoint sees as the caller's, leaf first; empty for none */
+    /** @param identity the client certificate chain that the endpoint sees, leaf first; empty for none */
     public static LocalCall to(Endpoint endpoint, List<X509Certificate> identity) {
         List<X509Certificate> chain = List.copyOf(identity);
         return to(endpoint, () -> chain);

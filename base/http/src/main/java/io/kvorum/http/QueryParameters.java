@@ -53,7 +53,7 @@ public final class QueryParameters {
                 .toList();
     }
 
-    /** True for {@code name=true}, {@code name=1} and a bare {@code name}, as upstream reads booleans. */
+    /** Returns true for {@code name=true}, {@code name=1} and {@code name} without a value, as upstream does. */
     public boolean flag(String name) {
         return first(name)
                 .map(value -> value.isEmpty() || value.equals("true") || value.equals("1"))

@@ -28,7 +28,7 @@ final class RawConnection extends AbstractConnection implements Connection.Upgra
     private static final int BUFFER_BYTES = 16 * 1024;
 
     private final CountDownLatch opened = new CountDownLatch(1);
-    /** In Jetty's reading mode: what lies between position and limit has not been read yet. */
+    /** Kept in Jetty's flush mode: the bytes between position and limit are unread. */
     private final ByteBuffer received = BufferUtil.allocate(BUFFER_BYTES);
 
     private ByteBuffer behindRequest = BufferUtil.EMPTY_BUFFER;

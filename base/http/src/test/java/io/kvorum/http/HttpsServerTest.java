@@ -107,7 +107,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aCallerIsKnownByItsCertificate() throws Exception {
+    void clientIsIdentifiedByItsCertificate() throws Exception {
         start(HttpsServerTest::sayWhoIsThere);
         SSLContext withIdentity =
                 authority.clientContext(authority.issue("CN=alice,O=admins").keyManager());
@@ -293,7 +293,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aStopInterruptsWhatOutlivesTheDeadline() throws Exception {
+    void stopInterruptsRequestsThatExceedTheDeadline() throws Exception {
         CountDownLatch entered = new CountDownLatch(1);
         HttpsServer running = start(exchange -> {
             entered.countDown();

@@ -32,7 +32,7 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
     }
 
-    /** Copies what remains in the buffer without moving its position. */
+    /** Copies the buffer's remaining bytes without changing its position. */
     public static Bytes copyOf(ByteBuffer buffer) {
         byte[] copy = new byte[buffer.remaining()];
         buffer.duplicate().get(copy);
@@ -62,7 +62,7 @@ public final class Bytes implements Comparable<Bytes> {
         return index;
     }
 
-    /** The bytes from {@code start} (inclusive) to {@code end} (exclusive), sharing the same memory. */
+    /** Returns the bytes from {@code start} (inclusive) to {@code end} (exclusive) without copying them. */
     public Bytes slice(int start, int end) {
         if (start < 0 || end < start || end > length) {
             throw new IndexOutOfBoundsException("slice %d..%d of %d bytes".formatted(start, end, length));
@@ -102,7 +102,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new String(array, from, length, StandardCharsets.UTF_8);
     }
 
-    /** Unsigned, byte by byte: the order of etcd's keys. */
+    /** Compares lexicographically as unsigned bytes, which is etcd's key order. */
     @Override
     public int compareTo(Bytes other) {
         return Arrays.compareUnsigned(array, from, from + length, other.array, other.from, other.from + other.length);

@@ -7,7 +7,7 @@ import java.util.Optional;
 public final class GoBoolean {
     private GoBoolean() {}
 
-    /** Empty for any other word. */
+    /** Parses a boolean as Go does; returns empty if the text is not a boolean. */
     public static Optional<Boolean> parse(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "1", "t", "yes", "y", "on" -> Optional.of(true);

@@ -38,7 +38,7 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return new IpNetwork(new BigInteger(1, bytes), bytes.length * 8, bytes.length * 8);
     }
 
-    /** Reads a network such as {@code 10.9.8.0/24}. */
+    /** Parses a CIDR such as {@code 10.9.8.0/24}. */
     public static Optional<IpNetwork> cidr(String text) {
         int slash = text.indexOf('/');
         if (slash < 0 || !LENGTH.matcher(text.substring(slash + 1)).matches()) {
@@ -75,25 +75,25 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return member.address.subtract(first()).min(MOST).longValue();
     }
 
-    /** How many networks of the longer prefix it holds, at most 65536. */
+    /** Returns the number of subnets with the given prefix length, at most 65536. */
     public int subnets(int longerPrefix) {
         return 1 << Math.clamp(longerPrefix - prefix, 0, 16);
     }
 
-    /** The n-th network of the longer prefix in it. */
+    /** Returns the n-th subnet with the given prefix length, counting from 0. */
     public IpNetwork subnet(int number, int longerPrefix) {
         BigInteger begin = first().add(BigInteger.valueOf(number).shiftLeft(bits - longerPrefix));
         return new IpNetwork(begin, longerPrefix, bits);
     }
 
-    /** Whether an address, or all of another network, belongs to this one. */
+    /** Returns true if this network contains the given address or the entire given network. */
     public boolean contains(IpNetwork other) {
         return bits == other.bits
                 && prefix <= other.prefix
                 && address.shiftRight(bits - prefix).equals(other.address.shiftRight(bits - prefix));
     }
 
-    /** Whether the other one is a part of this one, not the whole. */
+    /** Returns true if the other network is a strictly smaller subnet of this one. */
     public boolean holdsPart(IpNetwork other) {
         return prefix < other.prefix && contains(other);
     }
@@ -167,7 +167,7 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
                         + String.join(":", groups.subList(begin + length, groups.size()));
     }
 
-    /** As {@link #cidr} reads it. */
+    /** Formats the network in the notation that {@link #cidr} accepts. */
     @Override
     public String toString() {
         return addressText() + "/" + prefix;

@@ -24,11 +24,11 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
 
     /** The notation of a quantity. */
     public enum Format {
-        /** {@code 1500m}, {@code 5M} */
+        /** A decimal suffix, as in {@code 1500m} or {@code 5M}. */
         DECIMAL_SI,
-        /** {@code 1536Mi} */
+        /** A binary suffix, as in {@code 1536Mi}. */
         BINARY_SI,
-        /** {@code 12e6} */
+        /** A decimal exponent, as in {@code 12e6}. */
         DECIMAL_EXPONENT
     }
 
@@ -145,7 +145,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
 
     private static int exponent(String digits) {
         String unsigned = digits.startsWith("-") || digits.startsWith("+") ? digits.substring(1) : digits;
-        // Four digits reach far beyond what any amount can be; more would only make huge intermediate numbers.
+        // A four-digit exponent exceeds any valid quantity; a longer one would only create huge intermediate numbers.
         if (unsigned.isEmpty() || unsigned.length() > 4 || !unsigned.chars().allMatch(c -> isDigit((char) c))) {
             throw Malformed.suffix();
         }
@@ -173,12 +173,12 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return (index - UNIT_INDEX) * 3;
     }
 
-    /** In whole units, rounded away from zero; what does not fit becomes the nearest long. */
+    /** Returns the value in whole units, rounded away from zero and clamped to the range of a long. */
     public long units() {
         return scaled(0);
     }
 
-    /** In thousandths, rounded away from zero: how CPU is counted. */
+    /** Returns the value in thousandths, as used for CPU, rounded away from zero. */
     public long milliUnits() {
         return scaled(3);
     }
@@ -193,7 +193,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return whole.signum() > 0 ? Long.MAX_VALUE : Long.MIN_VALUE;
     }
 
-    /** The sum, in this one's format (the other's when this is zero). */
+    /** Returns the sum in this quantity's format, or in the other's format if this quantity is zero. */
     public Quantity plus(Quantity other) {
         return new Quantity(amount.add(other.amount), isZero() ? other.format : format);
     }
@@ -229,7 +229,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return amount.hashCode();
     }
 
-    /** The canonical form: no fraction, the largest suffix that keeps it exact. */
+    /** Returns the canonical form: no fraction, and the largest suffix that keeps the value exact. */
     @Override
     public String toString() {
         if (isZero()) {

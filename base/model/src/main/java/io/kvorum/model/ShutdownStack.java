@@ -14,7 +14,7 @@ public final class ShutdownStack implements AutoCloseable {
 
     private record Part(String name, AutoCloseable closing) {}
 
-    /** @param name for the log */
+    /** @param name the component's name in log messages */
     public synchronized <T extends AutoCloseable> T started(String name, T part) {
         parts.push(new Part(name, part));
         return part;

@@ -30,7 +30,7 @@ public record SubjectName(String commonName, List<String> organizations) {
         List<String> commonNames = new ArrayList<>();
         List<String> organizations = new ArrayList<>();
         try {
-            for (Rdn part : new LdapName(subject.getName()).getRdns()) { // in the certificate's order
+            for (Rdn part : new LdapName(subject.getName()).getRdns()) { // keeps the order of the certificate
                 for (Attribute each : Collections.list(part.toAttributes().getAll())) {
                     switch (each.getID()) {
                         case "CN" -> commonNames.addAll(texts(each));

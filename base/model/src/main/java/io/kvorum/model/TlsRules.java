@@ -54,7 +54,7 @@ public record TlsRules(List<String> versions, List<String> cipherSuites) {
                     "unknown cipher suite \"%s\"; use a name such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
                             .formatted(suite));
         }
-        // Go's older name
+        // Go's older name for these suites lacks the _SHA256 suffix
         return suite.endsWith("_CHACHA20_POLY1305") ? suite + "_SHA256" : suite;
     }
 }

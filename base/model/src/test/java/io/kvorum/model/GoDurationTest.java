@@ -25,7 +25,7 @@ class GoDurationTest {
         "+7ns, PT0.000000007S",
         "-1m30s, PT-1M-30S"
     })
-    void everyFormThatGoReadsIsRead(String text, Duration duration) {
+    void everyGoDurationFormatIsParsed(String text, Duration duration) {
         assertThat(GoDuration.read(text)).contains(duration);
     }
 

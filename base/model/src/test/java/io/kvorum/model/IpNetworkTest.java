@@ -9,7 +9,7 @@ class IpNetworkTest {
     private static final IpNetwork PODS = IpNetwork.parse("10.42.0.0/16");
 
     @Test
-    void aNetworkIsCutIntoEqualOnesOfALongerPrefix() {
+    void networkIsSplitIntoEqualSubnets() {
         assertThat(PODS.subnets(24)).isEqualTo(256);
         assertThat(PODS.subnet(0, 24)).hasToString("10.42.0.0/24");
         assertThat(PODS.subnet(255, 24)).hasToString("10.42.255.0/24");
@@ -19,7 +19,7 @@ class IpNetworkTest {
     }
 
     @Test
-    void addressesAreCountedFromTheNetworksOwn() {
+    void addressesAreIndexedFromTheNetworkAddress() {
         assertThat(IpNetwork.parse("10.43.7.9/16").addressAt(10)).isEqualTo("10.43.0.10");
         assertThat(IpNetwork.parse("10.43.0.0/16").addressAt(256)).isEqualTo("10.43.1.0");
     }

@@ -86,7 +86,7 @@ final class QuantityTest {
     }
 
     @Test
-    void wholeAndThousandthUnitsAreRoundedUp() {
+    void wholeAndMilliValuesAreRoundedUp() {
         assertThat(Quantity.parse("100m").units()).isEqualTo(1);
         assertThat(Quantity.parse("100m").milliUnits()).isEqualTo(100);
         assertThat(Quantity.parse("1u").milliUnits()).isEqualTo(1);
@@ -95,7 +95,7 @@ final class QuantityTest {
     }
 
     @Test
-    void sumsKeepTheFormatOfTheFirstThatIsNotZero() {
+    void sumKeepsTheFormatOfTheFirstNonZeroOperand() {
         assertThat(Quantity.parse("1Gi").plus(Quantity.parse("512Mi"))).hasToString("1536Mi");
         assertThat(Quantity.ZERO.plus(Quantity.parse("1Gi"))).hasToString("1Gi");
         assertThat(Quantity.parse("1").minus(Quantity.parse("250m"))).hasToString("750m");

@@ -92,7 +92,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** @param label such as {@code k3s-server-ca}; the time is added, as K3s has it */
+    /** @param label the CA name, such as {@code k3s-server-ca}; a timestamp is appended, as in K3s */
     public Successor successor(String label) {
         KeyPair fresh = newKeys();
         Instant now = plausible(clock.instant());
@@ -128,7 +128,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** A new P-256 key pair. */
+    /** Generates a P-256 key pair. */
     public static KeyPair newKeys() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");

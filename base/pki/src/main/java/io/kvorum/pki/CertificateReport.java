@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** Reports a node's certificates, grouped by K3s's service names. Only reads files. Thread-safe. */
 public final class CertificateReport {
-    /** K3s warns when it would renew at its next start. */
+    /** As in K3s, the warning starts when the next startup would renew the certificate. */
     private static final Duration WARN_BEFORE_END = Duration.ofDays(120);
 
     private static final int KEY_CERT_SIGN = 5;

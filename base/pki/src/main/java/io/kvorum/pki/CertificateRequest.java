@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A PKCS#10 certificate signing request. Immutable. */
 public final class CertificateRequest {
-    /** The kinds of subject alternative names that certificates of the cluster may bear. */
+    /** The subject alternative name types allowed in cluster certificates. */
     private static final Set<Integer> NAMES = Set.of(
             GeneralName.dNSName, GeneralName.iPAddress, GeneralName.rfc822Name, GeneralName.uniformResourceIdentifier);
 
@@ -46,7 +46,7 @@ public final class CertificateRequest {
         this.names = names;
     }
 
-    /** The DER bytes of a request for this key, as K3s's agents send it. */
+    /** Returns a DER-encoded certificate signing request for the key, as K3s agents send it. */
     public static byte[] of(KeyPair keys, String commonName) {
         String algorithm = keys.getPrivate().getAlgorithm().startsWith("EC") ? "SHA256withECDSA" : "SHA256withRSA";
         var subject = new X500NameBuilder(BCStyle.INSTANCE)
@@ -123,7 +123,7 @@ public final class CertificateRequest {
         return subject;
     }
 
-    /** DNS names, addresses, mail addresses and URIs. */
+    /** Returns the subject alternative names: DNS names, IP addresses, email addresses and URIs. */
     List<GeneralName> names() {
         return names;
     }

@@ -35,7 +35,7 @@ public enum KubernetesSigner {
         this.purpose = purpose;
     }
 
-    /** @param signerName as in {@code spec.signerName} */
+    /** @param signerName the value of {@code spec.signerName} */
     public static Optional<KubernetesSigner> named(String signerName) {
         return Arrays.stream(values())
                 .filter(signer -> signer.signerName.equals(signerName))

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** A leaf certificate and its key in two files. The certificate is issued if it is missing, and reissued if it is no longer suitable. */
 public final class LeafFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LeafFiles.class);
-    /** K3s renews leaves that have fewer than 120 days left. */
+    /** K3s renews leaf certificates that expire in less than 120 days. */
     private static final Duration RENEW_BEFORE_END = Duration.ofDays(120);
     /** A certificate whose validity starts this far in the future was issued with a wrong clock. */
     private static final Duration MAX_AHEAD = Duration.ofDays(1);

@@ -94,7 +94,7 @@ public final class Pem {
         return pair;
     }
 
-    /** All certificates of a bundle, in order. */
+    /** Reads all certificates of a bundle, in order. */
     public static List<X509Certificate> certificates(Path file) {
         List<X509Certificate> certificates;
         try {
@@ -108,7 +108,7 @@ public final class Pem {
         return certificates;
     }
 
-    /** All certificates of a text, in order; none when there are none. */
+    /** Parses all certificates in the text, in order; empty if there are none. */
     public static List<X509Certificate> certificatesIn(String text) {
         try {
             return parsed(text);
@@ -151,12 +151,12 @@ public final class Pem {
         return pairs;
     }
 
-    /** The key pair of the first private key in the text. */
+    /** Returns the key pair of the first private key in the text. */
     public static KeyPair keyPairIn(String text) {
         return keyPairsIn(text).getFirst();
     }
 
-    /** The key pairs of the private keys in the text, at least one. */
+    /** Returns the key pairs of all private keys in the text, which must contain at least one. */
     public static List<KeyPair> keyPairsIn(String text) {
         List<KeyPair> pairs;
         try {
@@ -184,7 +184,7 @@ public final class Pem {
         return List.copyOf(pairs);
     }
 
-    /** A public key, or that of a certificate. */
+    /** Reads the public key from a public key file or a certificate file. */
     public static PublicKey publicKey(Path file) {
         try (var parser = new PEMParser(new StringReader(read(file)))) {
             return switch (parser.readObject()) {

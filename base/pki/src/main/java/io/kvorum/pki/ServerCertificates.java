@@ -126,7 +126,7 @@ public final class ServerCertificates {
         return etcdPeerCa;
     }
 
-    /** Signs the tokens of service accounts. */
+    /** Returns the key pair that signs service account tokens. */
     public KeyPair serviceAccountKeys() {
         return awaitServiceAccountKeys().getFirst();
     }
@@ -139,7 +139,7 @@ public final class ServerCertificates {
                 .toList();
     }
 
-    /** The PEM file of the server CA, whose hash is in every token. */
+    /** Returns the server CA in PEM format. Every join token contains its hash. */
     public String serverCaPem() {
         return Pem.read(directory.resolve("server-ca.crt"));
     }

@@ -49,7 +49,7 @@ public record ServerToken(@Nullable String caHash, String user, String password)
         return new ServerToken(null, BOOTSTRAP.matcher(stripped).matches() ? "" : "server", stripped);
     }
 
-    /** A fresh random password of 32 hex digits. */
+    /** Generates a random password of 32 hex digits. */
     public static String newPassword() {
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
@@ -57,8 +57,8 @@ public record ServerToken(@Nullable String caHash, String user, String password)
     }
 
     /**
-     * The hash that pins a CA: SHA-256 over the bytes of its PEM file, or, when the file is a bundle, over the DER of the
-     * root that the first certificate leads to.
+     * Returns the hash that pins a CA: the SHA-256 of its PEM file or, for a bundle, of the DER-encoded root that the first certificate
+     * chains to.
      */
     public static String hash(String caPem) {
         byte[] hashed = caPem.getBytes(StandardCharsets.UTF_8);
@@ -105,7 +105,7 @@ public record ServerToken(@Nullable String caHash, String user, String password)
         return isBootstrap() ? this : new ServerToken(caHash, otherUser, password);
     }
 
-    /** The value of HTTP's Authorization header. */
+    /** Returns the value for the HTTP Authorization header. */
     public String authorization() {
         if (isBootstrap()) {
             return "Bearer " + password;
@@ -122,7 +122,7 @@ public record ServerToken(@Nullable String caHash, String user, String password)
         return "K10" + caHash + "::" + (isBootstrap() ? password : user + ":" + password);
     }
 
-    /** Compares in constant time. */
+    /** Compares the passwords in constant time. */
     public boolean hasPassword(String other) {
         return MessageDigest.isEqual(password.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }

@@ -20,7 +20,7 @@ class JoinSecretsTest {
     private Path directory;
 
     @Test
-    void aTokenIsReadInAllOfItsForms() {
+    void allTokenFormatsAreParsed() {
         assertThat(ServerToken.parse("K10" + HASH + "::server:secret\n"))
                 .isEqualTo(new ServerToken(HASH, "server", "secret"));
         assertThat(ServerToken.parse("secret")).isEqualTo(new ServerToken(null, "server", "secret"));
@@ -39,7 +39,7 @@ class JoinSecretsTest {
     }
 
     @Test
-    void bootstrapDataIsReadWithTheRightPasswordAlone() {
+    void bootstrapDataDecryptsOnlyWithTheCorrectPassword() {
         byte[] data = "keys".getBytes(StandardCharsets.UTF_8);
 
         String hidden = BootstrapCipher.encrypt("secret", data);
@@ -52,7 +52,7 @@ class JoinSecretsTest {
     }
 
     @Test
-    void aNodePasswordFitsItsHashAndNoOther() {
+    void nodePasswordMatchesOnlyItsOwnHash() {
         String hash = NodePasswordHash.of("secret");
 
         assertThat(hash).matches("\\$1:[0-9a-f]{16}:15:8:1:[A-Za-z0-9+/]{86}");

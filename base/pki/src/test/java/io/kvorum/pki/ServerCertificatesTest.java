@@ -76,7 +76,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void keysAreReadableByTheirOwnerAlone() throws Exception {
+    void keysAreReadableOnlyByTheirOwner() throws Exception {
         open(NOW).admin();
 
         for (String key : List.of("client-ca.key", "server-ca.key", "service.key", "client-admin.key")) {

@@ -13,7 +13,7 @@ class ValueCipherTest {
     private static final HexFormat HEX = HexFormat.of();
 
     @Test
-    void secretboxIsThatOfNacl() {
+    void secretboxIsCompatibleWithNacl() {
         // the example in NaCl's own tests
         byte[] key = HEX.parseHex("1b27556473e985d462cd51197a9a46c76009549eac6474f206c4ee0844f68389");
         String nonce = "69696ee955b62b73cd62bda875fc73d68219e0036b7a0b37";

@@ -38,7 +38,7 @@ public final class SpdyConnection implements AutoCloseable {
     private final InputStream in;
     private final OutputStream out;
     private final Closeable wire;
-    /** Full when the server reads slower than we send: then senders wait. */
+    /** Outgoing frames. Senders block when the queue is full because the server reads too slowly. */
     private final BlockingQueue<Object> waiting = new ArrayBlockingQueue<>(WAITING_FRAMES);
 
     private final Map<Integer, SpdyStream> streams = new ConcurrentHashMap<>();

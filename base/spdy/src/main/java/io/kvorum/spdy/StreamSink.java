@@ -6,10 +6,10 @@ import java.io.IOException;
 public interface StreamSink {
     void accept(byte[] bytes) throws IOException;
 
-    /** Nothing more will arrive. */
+    /** Signals the end of the stream. */
     void end();
 
-    /** For a stream on which nothing is expected. */
+    /** Returns a sink that discards its input, for a stream on which no data is expected. */
     static StreamSink none() {
         return new StreamSink() {
             @Override

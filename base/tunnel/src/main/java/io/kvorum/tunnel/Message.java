@@ -21,7 +21,7 @@ final class Message {
 
     static final int PAUSE = 6;
     static final int RESUME = 7;
-    /** All connections of the sender, as 64-bit numbers, the least significant byte first. */
+    /** Lists the IDs of all the sender's connections, as little-endian 64-bit numbers. */
     static final int CONNECTIONS = 8;
 
     static final String END = "EOF";

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class Tunnel implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
     private static final Duration PING = Duration.ofSeconds(15);
-    /** K3s's agents send a ping every 5 s. */
+    /** The tunnel closes after receiving nothing for this long. K3s agents send a ping every 5 s. */
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
     private static final Duration SEND_LIMIT = Duration.ofSeconds(30);
@@ -59,7 +59,7 @@ public final class Tunnel implements AutoCloseable {
     private volatile long heardAt = System.nanoTime();
     private volatile boolean isClosed;
 
-    /** @param random for masks, used by one thread */
+    /** @param random generates the WebSocket frame masks; used by only one thread */
     public Tunnel(TunnelTransport wire, Dialler dialler, RandomGenerator random) {
         this.wire = wire;
         this.dialler = dialler;

@@ -39,7 +39,7 @@ class MessageTest {
     }
 
     @Test
-    void aListOfConnectionsIsNumbersOfEightBytes() throws IOException {
+    void connectionListIsEncodedAsEightByteNumbers() throws IOException {
         Message list = Message.connections(List.of(2L, 258L));
 
         assertThat(list.body()).containsExactly(2, 0, 0, 0, 0, 0, 0, 0, 2, 1, 0, 0, 0, 0, 0, 0);
@@ -52,7 +52,7 @@ class MessageTest {
     }
 
     @Test
-    void aFrameOfEverySizeIsReadAsItWasWritten() throws IOException {
+    void framesOfEverySizeRoundTrip() throws IOException {
         for (int size : List.of(0, 1, 125, 126, 65_535, 65_536)) {
             byte[] payload = new byte[size];
             java.util.Arrays.fill(payload, (byte) size);

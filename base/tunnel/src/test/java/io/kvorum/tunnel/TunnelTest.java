@@ -141,7 +141,7 @@ class TunnelTest {
     }
 
     @Test
-    void bothDirectionsAreFullAtTheSameTime() throws Exception {
+    void bothDirectionsCanBeSaturatedConcurrently() throws Exception {
         Socket near = through("127.0.0.1:10250");
         Socket far = accepted();
         Thread.ofVirtual().start(() -> write(near, noise(1, MANY)));

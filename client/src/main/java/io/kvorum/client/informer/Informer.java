@@ -32,7 +32,7 @@ public final class Informer<T extends HasMetadata> {
     /** Receives each change on the informer's thread, one at a time. Must not block. */
     @FunctionalInterface
     public interface Listener<T> {
-        /** {@code before} is null for a new object, {@code after} for a deleted one; never both. */
+        /** Handles a change. {@code before} is null for a new object and {@code after} for a deleted one; they are never both null. */
         void changed(@Nullable T before, @Nullable T after);
     }
 
@@ -75,7 +75,7 @@ public final class Informer<T extends HasMetadata> {
         return objects.byIndex(BY_NAMESPACE, namespace);
     }
 
-    /** The objects whose controller has this uid. */
+    /** Returns the objects whose controller has this UID. */
     public List<T> controlledBy(String ownerUid) {
         return objects.byIndex(BY_OWNER, ownerUid);
     }
@@ -101,7 +101,7 @@ public final class Informer<T extends HasMetadata> {
         return this;
     }
 
-    /** Calls back once, on any thread, when the first list has arrived; must not block. */
+    /** Registers a callback that runs once, on any thread, after the initial list. The callback must not block. */
     public Informer<T> onListed(Runnable listener) {
         listed.thenRun(listener);
         return this;

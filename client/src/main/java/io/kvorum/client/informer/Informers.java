@@ -27,13 +27,13 @@ public final class Informers implements AutoCloseable {
         return of(kind, InformerScope.ALL);
     }
 
-    @SuppressWarnings("unchecked") // the map's key names the kind of its value
+    @SuppressWarnings("unchecked") // each key of the map is the class of its informer's objects
     public synchronized <T extends HasMetadata> Informer<T> of(Class<T> kind, InformerScope scope) {
         return (Informer<T>)
                 informers.computeIfAbsent(new Key(kind, scope), key -> new Informer<>(client, kind, scope));
     }
 
-    /** Starts those not yet running and waits for their first lists; false when the time was too short. */
+    /** Starts the informers that are not yet running and waits for them to sync; returns false on timeout. */
     public boolean start(Duration wait) throws InterruptedException {
         List<CompletableFuture<Void>> starting = new ArrayList<>();
         synchronized (this) {

@@ -11,7 +11,7 @@ import java.time.temporal.ChronoUnit;
 public record DisruptionTarget(String reason, String message) {
     public static final String TYPE = "DisruptionTarget";
 
-    /** Writes it to the pod's status before the pod is deleted. */
+    /** Writes this condition to the pod's status. Called before the pod is deleted. */
     public void mark(ObjectApi api, Pod pod, Instant now) {
         api.changeStatus(pod, live -> marked(live, now));
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class LabelSelectors {
     private LabelSelectors() {}
 
-    /** A missing selector selects nothing, an empty one everything. */
+    /** Returns true if the labels match. A null selector matches nothing; an empty one matches everything. */
     public static boolean matches(@Nullable LabelSelector selector, @Nullable Map<String, String> labels) {
         if (selector == null) {
             return false;

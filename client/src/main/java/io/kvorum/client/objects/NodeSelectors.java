@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeSelectors {
     private NodeSelectors() {}
 
-    /** One term has to match in all its parts; an empty term matches nothing. */
+    /** Returns true if the node meets all requirements of at least one term. An empty term matches nothing. */
     public static boolean matches(NodeSelector selector, Node node) {
         Map<String, String> labels =
                 Optional.ofNullable(node.getMetadata().getLabels()).orElse(Map.of());

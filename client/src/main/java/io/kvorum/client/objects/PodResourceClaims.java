@@ -65,7 +65,7 @@ public final class PodResourceClaims {
         return claim.getStatus() == null ? List.of() : claim.getStatus().getReservedFor();
     }
 
-    /** Only then may the pod use the claim's devices. */
+    /** Returns true if the claim is reserved for the pod, which may use the claim's devices only then. */
     public static boolean isReservedFor(Pod pod, ResourceClaim claim) {
         return consumers(claim).stream()
                 .anyMatch(each -> pod.getMetadata().getUid().equals(each.getUid()));

@@ -20,7 +20,7 @@ public final class PodState {
         return pod.getMetadata().getDeletionTimestamp() != null;
     }
 
-    /** Succeeded or failed: its containers will not run again. */
+    /** Returns true if the pod has succeeded or failed, so its containers will not run again. */
     public static boolean isFinished(Pod pod) {
         String phase = phase(pod);
         return phase.equals("Succeeded") || phase.equals("Failed");
@@ -49,7 +49,7 @@ public final class PodState {
                 .map(ready -> Instant.parse(ready.getLastTransitionTime()));
     }
 
-    /** Ready for at least this long. */
+    /** Returns true if the pod has been ready for at least the minimum duration. */
     public static boolean isAvailable(Pod pod, Duration minimum, Instant now) {
         if (!isReady(pod)) {
             return false;

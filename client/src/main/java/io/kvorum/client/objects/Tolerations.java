@@ -17,7 +17,10 @@ public final class Tolerations {
         return false;
     }
 
-    /** An empty effect means every effect; an empty key with {@code Exists} every taint. */
+    /**
+     * Returns true if the toleration matches the taint. An empty effect matches all effects; an empty key with {@code Exists} matches
+     * all taints.
+     */
     public static boolean tolerates(Toleration toleration, Taint taint) {
         String effect = text(toleration.getEffect());
         if (!effect.isEmpty() && !effect.equals(text(taint.getEffect()))) {

@@ -6,25 +6,25 @@ import io.kvorum.model.Sha256;
 public final class DriverVolumeNames {
     private DriverVolumeNames() {}
 
-    /** The VolumeAttachment of a volume on a node. */
+    /** Returns the name of the VolumeAttachment for a volume on a node. */
     public static String attachment(String driver, String handle, String node) {
         return "csi-" + Sha256.hex(handle + driver + node);
     }
 
-    /** In a Node's {@code volumesInUse} and {@code volumesAttached}. */
+    /** Returns a CSI volume's name in a Node's {@code volumesInUse} and {@code volumesAttached}. */
     public static String onNode(String driver, String handle) {
         return "kubernetes.io/csi/%s^%s".formatted(driver, handle);
     }
 
-    /** In a Node's {@code volumesInUse}: a disk, by whichever portal it is reached. */
+    /** Returns an iSCSI disk's name in a Node's {@code volumesInUse}, which does not depend on the portal. */
     public static String iscsi(String target, String lun) {
         return "kubernetes.io/iscsi/%s:%s".formatted(target, lun);
     }
 
     /**
-     * In a Node's {@code volumesInUse}.
+     * Returns a Fibre Channel disk's name in a Node's {@code volumesInUse}.
      *
-     * @param disk one of its {@link FibreChannelNames}
+     * @param disk one of the disk's {@link FibreChannelNames}
      */
     public static String fibreChannel(String disk) {
         return "kubernetes.io/fc/" + disk;

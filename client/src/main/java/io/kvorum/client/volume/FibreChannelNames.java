@@ -17,7 +17,7 @@ public final class FibreChannelNames {
 
     private FibreChannelNames() {}
 
-    /** Those by which a volume names its disk, unchecked. */
+    /** Returns the disk names that a volume source specifies, without validating them. */
     public static List<String> of(FCVolumeSource source) {
         List<String> identifiers = Optional.ofNullable(source.getWwids()).orElse(List.of());
         if (!identifiers.isEmpty()) {

@@ -31,7 +31,10 @@ public final class PodClaims {
                 .anyMatch(owner -> owner.getUid().equals(pod.getMetadata().getUid()));
     }
 
-    /** Empty for a volume of another kind; the claim of an ephemeral volume is named after pod and volume. */
+    /**
+     * Returns the volume's PersistentVolumeClaim; empty for other volume types. An ephemeral volume's claim is named after the pod and
+     * the volume.
+     */
     public static Optional<ObjectKey> of(Pod pod, Volume volume) {
         String namespace = pod.getMetadata().getNamespace();
         if (volume.getPersistentVolumeClaim() != null) {

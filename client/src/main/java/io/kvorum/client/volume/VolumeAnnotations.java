@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The annotations with which the volume binder, the scheduler and provisioners coordinate. */
 public final class VolumeAnnotations {
-    /** On a claim: the node that its pod is going to run on. */
+    /** The PersistentVolumeClaim annotation that names the node selected for the claim's pod. */
     public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
     /** On a claim: the provisioner that is to create its volume. */

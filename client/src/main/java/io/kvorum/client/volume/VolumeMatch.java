@@ -75,7 +75,7 @@ public final class VolumeMatch {
         return Optional.ofNullable(volume.getSpec().getNodeAffinity()).map(VolumeNodeAffinity::getRequired);
     }
 
-    /** The name of a claim's class; empty for none. */
+    /** Returns the claim's storage class name; empty if it has none. */
     public static String className(PersistentVolumeClaim claim) {
         return className(claim, claim.getSpec().getStorageClassName());
     }
@@ -140,7 +140,7 @@ public final class VolumeMatch {
         return bytes(volume.getSpec().getCapacity());
     }
 
-    /** In bytes. */
+    /** Returns the requested storage in bytes. */
     public static BigDecimal requested(PersistentVolumeClaim claim) {
         return claim.getSpec().getResources() == null
                 ? BigDecimal.ZERO

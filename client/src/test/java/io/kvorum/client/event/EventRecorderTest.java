@@ -55,7 +55,7 @@ class EventRecorderTest {
     }
 
     @Test
-    void anEventNamesTheComponentThatItIsFrom() {
+    void eventNamesItsSourceComponent() {
         try (KubernetesClient client = Clients.inProcess(server, List.of());
                 EventRecorder events =
                         new EventRecorder(new ObjectApi(client), "controllermanager", "h1", InstantSource.system())) {

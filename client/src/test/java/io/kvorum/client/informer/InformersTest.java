@@ -49,7 +49,7 @@ class InformersTest {
     }
 
     @Test
-    void startingDoesNotWaitForObjectsWhereThereAreNone() throws InterruptedException {
+    void startDoesNotWaitWhenThereAreNoObjects() throws InterruptedException {
         informers.of(Secret.class).onChange((_, _) -> {});
         assertThat(informers.start(Duration.ofSeconds(30))).isTrue();
     }

@@ -44,7 +44,7 @@ class NodeSelectorsTest {
     }
 
     @Test
-    void aTermMayNameTheNodeItself() {
+    void termCanMatchTheNodeName() {
         NodeSelector selector = new NodeSelectorBuilder()
                 .addNewNodeSelectorTerm()
                 .addNewMatchField()

@@ -14,7 +14,7 @@ class WorkQueueTest {
     private final WorkQueue<String> queue = new WorkQueue<>(new Backoff(Duration.ofMillis(5), Duration.ofSeconds(1)));
 
     @Test
-    void aKeyAddedTwiceIsWorkedOnOnce() throws Exception {
+    void keyAddedTwiceIsProcessedOnce() throws Exception {
         queue.add("a");
         queue.add("b");
         queue.add("a");
@@ -44,7 +44,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void failuresWaitLongerEachTimeUntilForgotten() {
+    void backoffGrowsWithEachFailureUntilReset() {
         Backoff backoff = Backoff.CONTROLLER;
         assertThat(backoff.after(1)).isEqualTo(Duration.ofMillis(5));
         assertThat(backoff.after(4)).isEqualTo(Duration.ofMillis(40));

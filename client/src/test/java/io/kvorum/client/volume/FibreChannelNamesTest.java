@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class FibreChannelNamesTest {
     @Test
-    void aDiskIsNamedAsUdevDoesHoweverTheVolumeSpellsIt() {
+    void diskNameMatchesUdevForEveryNotationInTheVolume() {
         assertThat(FibreChannelNames.of(new FCVolumeSourceBuilder()
                         .withTargetWWNs("50060E801049CFD1", "0x50060e801049cfd1", "500a0982991b8dc5")
                         .withLun(1)

@@ -36,7 +36,7 @@ public final class ExpiryWarning {
 
     public void look(List<Line> lines) {
         Instant now = clock.instant();
-        // a clock that was set back must not silence it for years
+        // a clock that was set back must not suppress the warning for years
         if (!lastTold.isAfter(now) && lastTold.isAfter(now.minus(EVERY))) {
             return;
         }

@@ -45,7 +45,7 @@ public final class TokenRotation implements Endpoint {
     private final Supplier<List<String>> otherServers;
     private volatile ServerToken token;
 
-    /** @param otherServers such as {@code https://10.0.0.2:6443} */
+    /** @param otherServers the URLs of the other servers, such as {@code https://10.0.0.2:6443} */
     public TokenRotation(Path serverDirectory, Store store, Supplier<List<String>> otherServers, ServerToken token) {
         this.serverDirectory = serverDirectory;
         this.store = store;

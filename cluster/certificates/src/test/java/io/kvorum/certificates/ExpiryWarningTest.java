@@ -59,7 +59,7 @@ class ExpiryWarningTest {
     }
 
     @Test
-    void aClockThatWasSetBackDoesNotSilenceIt() {
+    void settingTheClockBackDoesNotSuppressTheWarning() {
         now = BIRTH.plus(days(3000));
         warning.look(List.of(authority(days(3001))));
         now = BIRTH;

@@ -24,7 +24,7 @@ import java.util.Optional;
  * </pre>
  */
 public final class MigrationRequest {
-    /** Each attempt stops the API for a while. */
+    /** The delay between attempts, because each attempt makes the API temporarily unavailable. */
     static final Duration PAUSE = Duration.ofMinutes(10);
 
     private static final long SPARE_BYTES = 64L << 20;

@@ -70,7 +70,7 @@ record Addon(
         return path.substring(path.lastIndexOf("/manifests/") + 1);
     }
 
-    /** The same file with this content. */
+    /** Returns a copy that records the file and these kinds as last applied. */
     Addon applied(ManifestFile file, Collection<String> ofKinds) {
         return new Addon(
                 name,

@@ -17,7 +17,7 @@ record ApiPaths(ManifestApi cluster) {
             return base + "/" + plural;
         }
 
-        /** @param object without a namespace, it is in {@code default} */
+        /** @param object the object; its namespace defaults to {@code default} */
         String path(JsonNode object) {
             return base + inVersion(object);
         }

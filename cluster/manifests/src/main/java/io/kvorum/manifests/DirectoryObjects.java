@@ -14,10 +14,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** The objects of all files in the manifests directory. Stateless. */
 record DirectoryObjects(ManifestDirectory directory, ManifestApi cluster, InstantSource clock) {
     /**
-     * Reads all files.
+     * Reads all files and returns the identities of their objects.
      *
-     * @return see {@link ApiPaths.Resource#identity}; empty while a file is being written
-     * @throws IOException when a file cannot be read, since it may hold anything
+     * @return the identities (see {@link ApiPaths.Resource#identity}); empty while a file is being written
+     * @throws IOException if a file cannot be read, because it could contain any object
      */
     Optional<Set<String>> identities() throws IOException {
         var paths = new ApiPaths(cluster);

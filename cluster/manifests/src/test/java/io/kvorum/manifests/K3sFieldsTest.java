@@ -66,13 +66,13 @@ class K3sFieldsTest {
     }
 
     @Test
-    void fieldsThatControllersOfAnEarlyK3sMayHaveWrittenStayAsTheyAre() throws IOException {
+    void fieldsPossiblyWrittenByOldK3sControllersAreUnchanged() throws IOException {
         takeOver(OURS, OF_K3S.replace("deploy@till", "k3s"));
         assertThat(replaced).isEmpty();
     }
 
     @Test
-    void anObjectThatK3sNeverAppliedStaysAsItIs() throws IOException {
+    void objectThatK3sNeverAppliedIsUnchanged() throws IOException {
         takeOver(OURS, OF_KUBECTL);
         assertThat(replaced).isEmpty();
     }

@@ -75,7 +75,7 @@ class ManifestsTest {
     }
 
     @Test
-    void everyObjectOfAFileIsAppliedWhereItBelongs() throws IOException {
+    void everyObjectOfAFileIsAppliedInTheCorrectScope() throws IOException {
         write("shop.yaml", """
                 apiVersion: v1
                 kind: ConfigMap
@@ -106,7 +106,7 @@ class ManifestsTest {
     }
 
     @Test
-    void aFileIsAppliedAgainWhenItChangesAndItsObjectsOutliveIt() throws IOException {
+    void changedFileIsReappliedAndDeletingItKeepsItsObjects() throws IOException {
         start();
         await(() -> Files.isDirectory(directory()));
         write("below/settings.yml", settings("a", "1"));
@@ -207,7 +207,7 @@ class ManifestsTest {
     }
 
     @Test
-    void nothingIsDeletedWhileAFileThatMayHoldItCannotBeRead() throws IOException {
+    void objectIsNotDeletedWhileAFileThatMayDefineItIsUnreadable() throws IOException {
         write("a.yaml", settings("moved", "1") + "---\n" + settings("a", "1"));
         start();
         await(() -> told.contains("applied a"));
@@ -288,7 +288,7 @@ class ManifestsTest {
     }
 
     @Test
-    void aStartAppliesOnlyWhatTheClusterDoesNotHaveYet() throws IOException {
+    void startupAppliesOnlyWhatTheClusterLacks() throws IOException {
         write("shop.yaml", settings("a", "1"));
         start();
         await(() -> told.contains("applied shop"));

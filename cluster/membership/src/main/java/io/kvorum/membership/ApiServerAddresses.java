@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The addresses of the running API servers, including this one until it is closed. Thread-safe. */
 public interface ApiServerAddresses extends AutoCloseable {
-    /** Such as {@code 10.0.0.2}; this server's own address is always among them. */
+    /** Returns the API server addresses, such as {@code 10.0.0.2}, always including this server's. */
     List<String> all();
 
     @Override

@@ -14,7 +14,7 @@ public interface ClusterMembership extends ServerComponent {
     /** All servers, including this one. They must agree on the secrets encryption keys. */
     List<ClusterMember> servers();
 
-    /** Such as {@code https://10.0.0.2:6443}, sorted. */
+    /** Returns the sorted URLs of the other servers, such as {@code https://10.0.0.2:6443}. */
     List<String> otherServers();
 
     /** The addresses at which servers serve the etcd API, such as {@code 10.0.0.2}; empty with an external datastore. */

@@ -76,7 +76,7 @@ public final class KnownServersFile implements AutoCloseable {
         }
     }
 
-    /** Such as {@code https://10.0.0.2:6443}, sorted. */
+    /** Returns the sorted URLs of the other servers, such as {@code https://10.0.0.2:6443}. */
     public static List<String> otherServers(EmbeddedStore store, MemberIdentity self) {
         return store.members().all().stream()
                 .filter(member -> !member.id().equals(self.id()))

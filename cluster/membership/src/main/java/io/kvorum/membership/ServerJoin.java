@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class ServerJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ServerJoin.class);
-    /** A server that starts together with the first one waits for it. */
+    /** How long a joining server waits for the first server, which may be starting at the same time. */
     private static final Duration CONTACT_LIMIT = Duration.ofMinutes(5);
 
     private static final Duration ENTRY_LIMIT = Duration.ofMinutes(5);

@@ -221,7 +221,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
         return isOn() ? stored.startsWith(Bytes.utf8(keys.getFirst().prefix())) : !isEncrypted(stored);
     }
 
-    /** The key that encrypted a value. */
+    /** Returns the key that encrypted a stored value. */
     Optional<NamedKey> keyOf(Bytes stored) {
         String beginning = new String(
                 stored.slice(0, Math.min(stored.length(), LONGEST_PREFIX)).toByteArray(), StandardCharsets.ISO_8859_1);

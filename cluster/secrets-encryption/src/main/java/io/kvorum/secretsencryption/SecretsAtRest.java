@@ -36,7 +36,10 @@ public final class SecretsAtRest implements ValueEncryption {
     static final Bytes SECRETS = Bytes.utf8("/registry/secrets/");
 
     private static final Logger LOG = LoggerFactory.getLogger(SecretsAtRest.class);
-    /** {@code {"stage": "rotate", "before": "rotate", "hash": <SHA-256 of the configuration>}} */
+    /**
+     * The store key of the encryption state, whose value looks like {@code {"stage": "rotate", "before": "rotate", "hash": <SHA-256 of
+     * the configuration>}}.
+     */
     private static final Key AGREEMENT = Key.of("/kvorum/secrets-encryption");
 
     private static final int LOOK_TRIES = 20;

@@ -14,7 +14,7 @@ public final class SnapshotSecrets {
         this.keys = keys;
     }
 
-    /** @param bootstrap the snapshot's bootstrap data, one for each token */
+    /** @param bootstrap the snapshot's bootstrap data, one entry per token */
     public static SnapshotSecrets of(Collection<Bytes> bootstrap, String password) {
         EncryptionState state = bootstrap.stream()
                 .flatMap(hidden -> BootstrapCipher.decrypt(password, hidden.utf8()).stream())

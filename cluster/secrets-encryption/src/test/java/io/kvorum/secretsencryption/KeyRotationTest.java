@@ -299,7 +299,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void aClusterThatNeverHadAKeyGetsOne() {
+    void clusterWithoutAKeyGetsOne() {
         begin(null);
         createAll(3);
         assertThat(h1.endpoint().status().toString()).isEqualTo("{\"stage\":\"\",\"activekey\":\"\"}");

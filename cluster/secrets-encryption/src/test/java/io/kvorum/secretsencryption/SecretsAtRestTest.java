@@ -83,7 +83,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void keysOfAClusterThatCameFromK3sAreUsedByTheirNames() throws IOException {
+    void keysMigratedFromK3sAreUsedByName() throws IOException {
         Files.createDirectories(directory.resolve("cred"));
         Files.writeString(directory.resolve("cred/encryption-config.json"), OF_K3S);
         Files.writeString(directory.resolve("cred/encryption-state.json"), "rotate-0123");
@@ -101,7 +101,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void theConfigurationIsWrittenAsK3sDoes() {
+    void configurationIsWrittenInTheK3sFormat() {
         String compact = JsonMapper.shared().readTree(OF_K3S).toString();
         var configuration = EncryptionConfiguration.parse(OF_K3S);
 
@@ -143,7 +143,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void aClusterThatHasSecretsAlreadyDoesNotPretendToEncryptThem() {
+    void existingSecretsAreNotFalselyReportedAsEncrypted() {
         assertThatThrownBy(() -> open("aescbc", false))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("secrets-encrypt enable");

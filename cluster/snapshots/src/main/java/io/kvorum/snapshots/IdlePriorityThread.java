@@ -21,15 +21,15 @@ final class IdlePriorityThread {
     private static final Logger LOG = LoggerFactory.getLogger(IdlePriorityThread.class);
     /** The Linux policy that runs a thread only while the CPU is idle, and preempts it immediately. */
     static final int SCHED_IDLE = 5;
-    /** On Linux this names the calling thread, not its process. */
+    /** On Linux, ID 0 refers to the calling thread, not to its process. */
     private static final int SELF = 0;
 
     private IdlePriorityThread() {}
 
     /**
-     * Waits for the work, which is interrupted when the caller is.
+     * Runs the work and waits for its result. Interrupting the caller interrupts the work.
      *
-     * @throws RuntimeException as the work throws it
+     * @throws RuntimeException if the work throws it
      */
     static <T> T call(String name, Supplier<T> work) {
         var task = new FutureTask<T>(() -> {

@@ -13,9 +13,9 @@ public record S3Option(String name, Form form, String help, Optional<String> var
     /** The type of an option's value. */
     public enum Form {
         TEXT,
-        /** True when given without a value. */
+        /** A boolean flag, which is true when given without a value. */
         SWITCH,
-        /** Text that is never shown. */
+        /** A string whose value is never displayed. */
         SECRET
     }
 

@@ -19,7 +19,7 @@ public final class SnapshotEvents {
     private final InstantSource clock;
     private final RandomGenerator random;
 
-    /** @param random for the Events' names */
+    /** @param random generates the Event names */
     public SnapshotEvents(SnapshotApi cluster, String node, InstantSource clock, RandomGenerator random) {
         this.cluster = cluster;
         this.node = node;

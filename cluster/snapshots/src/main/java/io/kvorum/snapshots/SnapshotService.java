@@ -120,7 +120,7 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
-    /** Saves a snapshot and then deletes those beyond the retention of its prefix. */
+    /** Saves a snapshot, then deletes the snapshots with the same prefix that exceed the retention limit. */
     public Saved save(SnapshotRequest request, SaveProgress progress) {
         return IdlePriorityThread.call("snapshot-save", () -> saveNow(request, progress));
     }
@@ -194,7 +194,7 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
-    /** A snapshot that fills the store's disk would stop the store. */
+    /** Rejects the snapshot if disk space is insufficient, because a full disk would stop the datastore. */
     static void rejectWithoutSpace(Path directory, long stateBytes, boolean isCompressed) {
         Path present = directory.toAbsolutePath();
         while (present.getParent() != null && !Files.exists(present)) {

@@ -25,7 +25,7 @@ class IdlePriorityThreadTest {
     }
 
     @Test
-    void aFailureReachesTheCallerAsItIs() {
+    void failureIsPropagatedUnchanged() {
         var failure = new IllegalStateException("the disk is full");
 
         assertThatThrownBy(() -> IdlePriorityThread.call("background", () -> {

@@ -19,7 +19,7 @@ class S3ConfigSecretTest {
     private final S3ConfigSecret secret = new S3ConfigSecret(cluster);
 
     @Test
-    void theSecretsFieldsAreTheFlags() {
+    void secretFieldsCorrespondToTheFlags() {
         put("etcd-s3-bucket", "backups");
         put("etcd-s3-endpoint", "minio.example:9000");
         put("etcd-s3-insecure", "true");
@@ -54,7 +54,7 @@ class S3ConfigSecretTest {
     }
 
     @Test
-    void aSecretThatIsMissingIsNamed() {
+    void errorNamesTheMissingSecret() {
         assertThatThrownBy(() -> secret.read("s3"))
                 .isInstanceOf(SnapshotOperationFailed.class)
                 .hasMessageContaining(SECRETS + "s3");

@@ -37,7 +37,7 @@ class SnapshotClientTest {
     }
 
     @Test
-    void aTokenOfAnotherClusterIsNamedAsTheReason() {
+    void errorReportsThatTheTokenBelongsToAnotherCluster() {
         answer(401, "{\"kind\":\"Status\",\"message\":\"not authorized\"}");
 
         assertThatThrownBy(this::ask)

@@ -14,7 +14,7 @@ public record ControllerContext(
         this(api, informers, new PodIndexes(informers.of(Pod.class)), events, clock);
     }
 
-    /** The same for a controller whose events name it as their source. */
+    /** Returns a copy whose events have the given component as their source. */
     public ControllerContext as(String component) {
         return new ControllerContext(api, informers, pods, events.of(component), clock);
     }

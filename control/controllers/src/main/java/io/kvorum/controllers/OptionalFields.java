@@ -35,7 +35,7 @@ public final class OptionalFields {
         return map == null ? Map.of() : map;
     }
 
-    /** Now, in whole seconds, as metav1.Time. */
+    /** Returns the current time as a metav1.Time, in whole seconds. */
     public static String now(InstantSource clock) {
         return text(clock.instant());
     }

@@ -44,7 +44,7 @@ public final class PodTemplates {
         return ownerName.length() < NAME_CHARS ? ownerName + "-" : ownerName;
     }
 
-    /** The same for equal templates, whatever the order of their fields; the collision count changes it. */
+    /** Returns a hash of the template and the collision count that does not depend on field order. */
     public static String hash(PodTemplateSpec template, @Nullable Integer collisions) {
         String text = canonical(Json.of(template)).toString();
         int hash = 0x811c9dc5;

@@ -43,7 +43,7 @@ public final class ScaleTarget {
         this.client = client;
     }
 
-    /** Empty when there is no such object, or it cannot be scaled. */
+    /** Finds the scale target; returns empty if the object does not exist or cannot be scaled. */
     public Optional<Scaled> find(String namespace, CrossVersionObjectReference given) {
         CrossVersionObjectReference reference = served(given);
         return plural(reference).flatMap(plural -> {
@@ -59,7 +59,7 @@ public final class ScaleTarget {
         });
     }
 
-    /** The resource's name with its group, as custom metrics have it. */
+    /** Returns the group-qualified resource name, as the custom metrics API uses it. */
     public Optional<String> groupResource(CrossVersionObjectReference given) {
         CrossVersionObjectReference reference = served(given);
         String version = version(reference);

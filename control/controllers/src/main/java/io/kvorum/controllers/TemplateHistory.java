@@ -118,7 +118,7 @@ public final class TemplateHistory {
                 .max(Comparator.comparingLong(ControllerRevision::getRevision));
     }
 
-    /** In the form that {@code kubectl rollout undo} applies as a patch. */
+    /** Returns the revision data in the form that {@code kubectl rollout undo} applies as a patch. */
     private static Object data(PodTemplateSpec template) {
         ObjectNode tree = Json.of(template);
         tree.put("$patch", "replace");
@@ -132,7 +132,7 @@ public final class TemplateHistory {
         return OptionalFields.or(revision.getMetadata().getLabels()).getOrDefault(HASH_LABEL, "");
     }
 
-    /** The template that a revision recorded. */
+    /** Returns the pod template stored in a ControllerRevision. */
     public Optional<PodTemplateSpec> template(ObjectKey key) {
         return revisions
                 .find(key)
@@ -153,7 +153,7 @@ public final class TemplateHistory {
         }
     }
 
-    /** Removes the oldest unused ones beyond the limit. */
+    /** Deletes the oldest unused revisions that exceed the history limit. */
     public void prune(HasMetadata owner, Predicate<ControllerRevision> isUsed, int kept) {
         List<ControllerRevision> unused = of(owner).stream()
                 .filter(isUsed.negate())

@@ -19,7 +19,7 @@ class AggregatedRoleTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void anAggregatedRoleHasTheRulesOfThoseItSelects() {
+    void aggregatedRoleHasTheRulesOfTheSelectedRoles() {
         api.create(new ClusterRoleBuilder()
                 .withNewMetadata()
                 .withName("view")

@@ -163,7 +163,7 @@ class AttachTest {
     }
 
     @Test
-    void aNodeThatIsOutOfServiceLosesItsVolumesAtOnce() {
+    void volumesOfAnOutOfServiceNodeAreDetachedImmediately() {
         Pod pod = podOn("a");
         attach("a");
         use("a", "[\"" + ON_NODE + "\"]");
@@ -178,7 +178,7 @@ class AttachTest {
     }
 
     @Test
-    void aDriverThatNeedsNoAttachingGetsNone() {
+    void driverWithoutAttachRequiredGetsNoVolumeAttachment() {
         api.create(new CSIDriverBuilder()
                 .withNewMetadata()
                 .withName(DRIVER)

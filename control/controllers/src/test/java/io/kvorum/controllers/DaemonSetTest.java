@@ -17,7 +17,7 @@ class DaemonSetTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aDaemonHasOnePodPerNodeAndFollowsItsTemplate() {
+    void daemonSetHasOnePodPerNodeAndFollowsItsTemplate() {
         cluster.readyNode(FakeNode.NAME);
         api.create(cluster.daemonSet("agent", "image:1"));
         eventually(() -> {

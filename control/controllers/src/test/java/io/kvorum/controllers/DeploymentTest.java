@@ -31,7 +31,7 @@ class DeploymentTest {
     }
 
     @Test
-    void aRolloutReplacesAllPodsAndARollbackReusesTheOldSet() {
+    void rolloutReplacesAllPodsAndRollbackReusesTheOldReplicaSet() {
         api.create(cluster.deployment("web", 4, "image:1"));
         eventually(() -> assertComplete("web", 4));
         setImage("web", "image:2");
@@ -69,7 +69,7 @@ class DeploymentTest {
     }
 
     @Test
-    void aRecreatedDeploymentNeverMixesVersions() {
+    void recreateStrategyNeverMixesVersions() {
         Deployment deployment = cluster.deployment("web", 2, "image:1");
         api.create(new DeploymentBuilder(deployment)
                 .editSpec()

@@ -35,7 +35,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void aForegroundDeletionLeavesTheOwnerForLast() {
+    void foregroundDeletionDeletesTheOwnerLast() {
         api.create(cluster.deployment("web", 2, "image:1"));
         eventually(() -> assertThat(cluster.pods()).hasSize(2).allMatch(PodState::isReady));
         api.delete(api.find(Deployment.class, key("web")).orElseThrow(), ObjectApi.Dependents.FOREGROUND);
@@ -45,7 +45,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void anOrphaningDeletionLeavesThePodsAndANewSetAdoptsThem() {
+    void orphanDeletionKeepsThePodsAndANewReplicaSetAdoptsThem() {
         ReplicaSet wanted = new ReplicaSetBuilder()
                 .withNewMetadata()
                 .withNamespace("default")

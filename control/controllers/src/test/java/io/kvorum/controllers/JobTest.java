@@ -99,7 +99,7 @@ class JobTest {
     }
 
     @Test
-    void aJobGivesUpAtItsBackoffLimit() {
+    void jobFailsAtItsBackoffLimit() {
         Job job = job("work", 1, 1, "fails:1");
         job.getSpec().setBackoffLimit(0);
         api.create(job);
@@ -130,7 +130,7 @@ class JobTest {
     }
 
     @Test
-    void anIndexThatFailsTooOftenIsNotTriedForEver() {
+    void indexThatFailsTooOftenIsNoLongerRetried() {
         api.create(new JobBuilder(job("broken", 2, 2, "fails:1"))
                 .editSpec()
                 .withCompletionMode("Indexed")

@@ -21,7 +21,7 @@ class NodeTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void eachNodeGetsItsOwnRange() {
+    void eachNodeGetsItsOwnPodCidr() {
         cluster.readyNode("a");
         cluster.readyNode("b");
         eventually(() -> assertThat(cluster.client.nodes().list().getItems())
@@ -30,7 +30,7 @@ class NodeTest {
     }
 
     @Test
-    void aSilentNodeIsUnknownAndGetsNoNewPods() {
+    void nodeWithoutHeartbeatsBecomesUnknownAndGetsNoNewPods() {
         cluster.readyNode("silent");
         eventually(() -> {
             Node node = api.find(Node.class, ObjectKey.ofCluster("silent")).orElseThrow();

@@ -35,7 +35,7 @@ class ProtectionTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aDeletedClaimStaysWhileAPodUsesItAndItsVolumeWhileTheClaimIsThere() {
+    void claimIsProtectedWhileInUseAndVolumeWhileItsClaimExists() {
         api.create(volume());
         api.create(claim());
         Pod user = api.create(user());

@@ -19,7 +19,7 @@ class ServiceCidrTest {
     }
 
     @Test
-    void aRangeIsReadyAndStaysWhileAServiceHasAnAddressOfIt() {
+    void serviceCidrIsReadyAndProtectedWhileAServiceUsesIt() {
         try (TestCluster cluster = new TestCluster()) {
             cluster.api.create(new ServiceCIDRBuilder()
                     .withNewMetadata()

@@ -33,7 +33,7 @@ class StatefulSetTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aStatefulSetGrowsInOrderKeepsItsClaimsAndRollsBackwards() {
+    void statefulSetScalesUpInOrderKeepsClaimsAndUpdatesInReverseOrder() {
         api.create(new StatefulSetBuilder()
                 .withNewMetadata()
                 .withNamespace("default")
@@ -112,7 +112,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void podsNameTheRevisionThatTheSetsStatusNames() {
+    void podRevisionMatchesTheStatefulSetStatus() {
         api.create(set(2));
         awaitRollout(2);
 

@@ -88,7 +88,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aClaimWhoseClassWaitsGetsAVolumeThatItsPodsNodeReaches() {
+    void waitForFirstConsumerClaimGetsAVolumeAccessibleFromItsPodsNode() {
         storageClass("local", "kubernetes.io/no-provisioner", false);
         node("a");
         node("b");
@@ -140,7 +140,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aVolumeDeletedBeforeItsClaimIsReleasedByIt() {
+    void volumeDeletedBeforeItsClaimIsReleasedWhenTheClaimIsDeleted() {
         api.create(volume("frail", "1Gi", "", null).toBuilder()
                 .editMetadata()
                 .addToFinalizers("example.org/data")
@@ -208,7 +208,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aVolumeFromABackupIsNotReleasedBeforeItsClaimIsBack() {
+    void restoredVolumeIsNotReleasedBeforeItsClaimIsRestored() {
         api.create(new PersistentVolumeBuilder(volume("back", "1Gi", "", null))
                 .editSpec()
                 .withClaimRef(
@@ -271,7 +271,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aClaimThatCameBeforeTheDefaultClassGetsIt() {
+    void defaultStorageClassIsAssignedRetroactively() {
         api.create(claim("data", "1Gi", null));
         eventually(() -> assertThat(reasons("data")).contains("FailedBinding"));
 

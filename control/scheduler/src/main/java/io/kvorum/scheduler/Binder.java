@@ -99,7 +99,7 @@ final class Binder implements AutoCloseable {
                 onFailure.accept(request, Optional.empty());
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // another server leads
+            Thread.currentThread().interrupt(); // another server is the leader
         } catch (RuntimeException e) { // top-level handler of the thread: the pod is scheduled again
             failed(request, e);
         } finally {

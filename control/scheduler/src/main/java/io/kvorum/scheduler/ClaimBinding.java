@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets the selected node on a pod's unbound claims and waits until they have volumes. Create it before the informers start. Thread-safe. */
 final class ClaimBinding {
-    /** As upstream's bindTimeoutSeconds. */
+    /** Matches upstream's bindTimeoutSeconds. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** The pod must be scheduled again. */

@@ -109,7 +109,7 @@ public final class Scheduler implements AutoCloseable {
                 step();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closed
+            Thread.currentThread().interrupt(); // the scheduler was closed
         }
     }
 

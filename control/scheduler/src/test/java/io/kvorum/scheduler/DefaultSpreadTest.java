@@ -50,7 +50,7 @@ class DefaultSpreadTest {
     }
 
     @Test
-    void replicasPreferAZoneWithoutOne() {
+    void replicasPreferAZoneWithoutAReplica() {
         ClusterState cluster = cluster(
                 view(inZone("a", "1"), pod("web", "100m")),
                 view(inZone("b", "1")),

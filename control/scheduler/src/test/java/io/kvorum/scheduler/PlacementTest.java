@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class PlacementTest {
     @Test
-    void theEmptierNodeWins() {
+    void leastAllocatedNodeIsPreferred() {
         ClusterState cluster = cluster(view(node("a", "4", "8Gi"), pod("x", "3")), view(node("b", "4", "8Gi")));
         assertThat(choose(pod("p", "500m"), cluster)).isEqualTo(new Placement.On("b"));
     }
@@ -51,7 +51,7 @@ class PlacementTest {
     }
 
     @Test
-    void initContainersCountOnlyWhileTheyNeedMoreAndSidecarsAlways() {
+    void initContainersCountOnlyIfLargerAndSidecarsAlwaysCount() {
         Pod pod = new PodBuilder(pod("p", "1"))
                 .editSpec()
                 .addNewInitContainer()

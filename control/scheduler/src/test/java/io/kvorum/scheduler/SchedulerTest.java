@@ -194,7 +194,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aPodIsBoundWhenTheClaimThatWaitedForItsNodeHasItsVolume() {
+    void podIsBoundOnceItsWaitForFirstConsumerClaimHasAVolume() {
         api.create(VolumePlacementTest.storageClass("made", "example.org/maker"));
         api.create(Sample.node("a", "2", "8Gi"));
         api.create(VolumePlacementTest.claim("data", "made"));

@@ -106,7 +106,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aPodWhoseVolumeIsOnNoKnownNodeNamesTheOneItNeeds() {
+    void podWhoseVolumeIsOnAnUnknownNodeReportsTheRequiredNode() {
         ClusterState cluster = cluster(claim("data", "pv", "ReadWriteOnce"), ON_A, view(node("b", "4", "8Gi")));
         assertThat(reason(using("data"), cluster))
                 .endsWith("PersistentVolume \"pv\" is not available on any node; it requires kubernetes.io/hostname In"
@@ -177,7 +177,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void nodesShareADiskForReadingOnlyIfTheyMountItSo() {
+    void nodesShareADiskOnlyIfTheyMountItReadOnly() {
         PersistentVolumeClaim claim = claim("data", "pv", "ReadOnlyMany");
         Sample.Host having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
         Sample.Host free = view(node("b", "4", "8Gi"));
@@ -197,7 +197,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aFileSystemOnAFibreChannelDiskIsNeverMountedByTwoNodesWhicheverPortItIsNamedBy() {
+    void fibreChannelFileSystemIsNeverMountedByTwoNodesEvenViaDifferentPorts() {
         PersistentVolumeClaim claim = claim("data", "pv", "ReadWriteOnce");
         Sample.Host having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
         Sample.Host free = view(node("b", "4", "8Gi"));

@@ -86,7 +86,7 @@ public final class CriClient implements AutoCloseable {
                         .status(StatusRequest.newBuilder().setVerbose(verbose).build()));
     }
 
-    /** The new sandbox's id. */
+    /** Returns the ID of the new sandbox. */
     public String runPodSandbox(PodSandboxConfig config, String runtimeHandler) {
         return call(
                 "RunPodSandbox",
@@ -116,7 +116,7 @@ public final class CriClient implements AutoCloseable {
                                 .build()));
     }
 
-    /** Empty when there is no such sandbox. */
+    /** Returns empty if the sandbox does not exist. */
     public Optional<PodSandboxStatus> podSandboxStatus(String id) {
         return podSandboxStatus(id, false).map(PodSandboxStatusResponse::getStatus);
     }
@@ -132,7 +132,7 @@ public final class CriClient implements AutoCloseable {
                                 .build())));
     }
 
-    /** The sandboxes with all these labels; all for an empty map. */
+    /** Lists the sandboxes that have all these labels. An empty map matches every sandbox. */
     public List<PodSandbox> listPodSandboxes(Map<String, String> labels) {
         return listPodSandboxes(
                 PodSandboxFilter.newBuilder().putAllLabelSelector(labels).build());
@@ -148,7 +148,7 @@ public final class CriClient implements AutoCloseable {
                         .getItemsList());
     }
 
-    /** The new container's id. */
+    /** Returns the ID of the new container. */
     public String createContainer(String sandboxId, ContainerConfig config, PodSandboxConfig sandbox) {
         return call(
                 "CreateContainer",
@@ -188,7 +188,7 @@ public final class CriClient implements AutoCloseable {
                                 .build()));
     }
 
-    /** The containers with all these labels; all for an empty map. */
+    /** Lists the containers that have all these labels. An empty map matches every container. */
     public List<Container> listContainers(Map<String, String> labels) {
         return listContainers(
                 ContainerFilter.newBuilder().putAllLabelSelector(labels).build());
@@ -204,7 +204,7 @@ public final class CriClient implements AutoCloseable {
                         .getContainersList());
     }
 
-    /** Empty when there is no such container. */
+    /** Returns empty if the container does not exist. */
     public Optional<ContainerStatus> containerStatus(String id) {
         return containerStatus(id, false).map(ContainerStatusResponse::getStatus);
     }
@@ -249,17 +249,17 @@ public final class CriClient implements AutoCloseable {
         return call("ExecSync", () -> within(runtime, timeout.plus(QUICK)).execSync(request));
     }
 
-    /** A URL on the node's loopback that serves this one exec. */
+    /** Returns a loopback URL that serves only this exec request. */
     public String exec(ExecRequest request) {
         return call("Exec", () -> quick(runtime).exec(request).getUrl());
     }
 
-    /** A URL on the node's loopback that serves this one attach. */
+    /** Returns a loopback URL that serves only this attach request. */
     public String attach(AttachRequest request) {
         return call("Attach", () -> quick(runtime).attach(request).getUrl());
     }
 
-    /** A URL on the node's loopback that serves this one port-forward. */
+    /** Returns a loopback URL that serves only this port-forward request. */
     public String portForward(String sandboxId, List<Integer> ports) {
         return call(
                 "PortForward",
@@ -271,7 +271,7 @@ public final class CriClient implements AutoCloseable {
                         .getUrl());
     }
 
-    /** Usage of every running container. */
+    /** Returns the resource usage of every running container. */
     public List<ContainerStats> containerStats() {
         return containerStats(ContainerStatsFilter.getDefaultInstance());
     }
@@ -300,7 +300,7 @@ public final class CriClient implements AutoCloseable {
         return listImages("");
     }
 
-    /** The image of that name; all for an empty one. */
+    /** Lists the image with this reference, or all images if the reference is empty. */
     public List<Image> listImages(String reference) {
         ImageFilter filter = ImageFilter.newBuilder().setImage(spec(reference)).build();
         return call(
@@ -311,7 +311,7 @@ public final class CriClient implements AutoCloseable {
                         .getImagesList());
     }
 
-    /** Empty when the image is not on this node. */
+    /** Returns empty if the image is not on this node. */
     public Optional<Image> imageStatus(String reference) {
         return imageStatus(reference, false).map(ImageStatusResponse::getImage);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * imported image. Thread-safe.
  */
 public final class ImageRecords {
-    /** Fields by their numbers in {@code images.proto} and {@code descriptor.proto}. */
+    /** Field numbers from {@code images.proto} and {@code descriptor.proto}. */
     private static final int NAME = 1;
 
     private static final int IMAGE = 1;

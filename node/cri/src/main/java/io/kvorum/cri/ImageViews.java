@@ -18,7 +18,7 @@ public final class ImageViews {
             .addField(2, ContainerdService.field("kvorum"))
             .build();
 
-    /** Fields by their numbers in {@code snapshots.proto} and {@code mount.proto}. */
+    /** Field numbers from {@code snapshots.proto} and {@code mount.proto}. */
     private static final int SNAPSHOTTER = 1;
 
     private static final int KEY = 2;

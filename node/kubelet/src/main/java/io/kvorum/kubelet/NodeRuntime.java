@@ -232,7 +232,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Returns when the archives that were there at the start are imported, so that pods find their images. */
+    /** Blocks until the image archives present at startup are imported, so that pods find their images. */
     void awaitImages() throws InterruptedException {
         imported.await();
     }

@@ -25,7 +25,7 @@ public final class KernelSettings {
 
     private enum Wanted {
         EXACTLY,
-        /** An administrator may have set more. */
+        /** A minimum: an administrator may have set a higher value. */
         AT_LEAST;
 
         private boolean isMetBy(String found, String value) {

@@ -9,12 +9,12 @@ import tools.jackson.databind.ObjectMapper;
 class BridgeNetworkTest {
     /** Plugins before 1.0, as in Ubuntu 22.04, reject a later version. */
     @Test
-    void theConfigurationHasAVersionThatPluginsBefore10Read() {
+    void configVersionIsSupportedByCniPluginsBeforeV1() {
         assertThat(BridgeNetwork.configuration("10.42.0.0/24", 1450, true)).contains("\"cniVersion\": \"0.4.0\"");
     }
 
     @Test
-    void podsCanLimitTheirTrafficWhereThePluginForItIsThere() {
+    void podsCanLimitBandwidthIfThePluginIsInstalled() {
         assertThat(pluginsOf(true)).containsExactly("bridge", "portmap", "bandwidth");
         assertThat(pluginsOf(false)).containsExactly("bridge", "portmap");
     }

@@ -61,7 +61,7 @@ class CommandTest {
     }
 
     @Test
-    void itsInputAndMuchOutputPassThrough() {
+    void inputAndLargeOutputArePassedThrough() {
         String input = "0123456789".repeat(100_000);
 
         Command.Outcome outcome = new Command(List.of("cat"), input, LONG).run();

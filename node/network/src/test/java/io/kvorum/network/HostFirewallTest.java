@@ -30,7 +30,7 @@ class HostFirewallTest {
 
     /** As with Docker or ufw on the host. */
     @Test
-    void podsPacketsPassAFirewallThatDropsWhatItHasNoRuleFor() {
+    void podTrafficPassesADefaultDropFirewall() {
         hosts.in("node", "iptables", "-P", "FORWARD", "DROP");
         assertThat(podReachesTheOther()).as("before").isFalse();
 
@@ -54,7 +54,7 @@ class HostFirewallTest {
     }
 
     @Test
-    void whatAnAdministratorForbidsStaysForbidden() {
+    void administratorsDenyRulesStillApply() {
         hosts.in("node", "iptables", "-A", "FORWARD", "-d", NodeWithPod.OTHER, "-j", "REJECT");
 
         firewall.ensure();
@@ -73,7 +73,7 @@ class HostFirewallTest {
     }
 
     @Test
-    void aNewStartLeavesOneSetOfRules() {
+    void restartDoesNotDuplicateRules() {
         firewall.ensure();
         String once = hosts.in("node", "iptables", "-S");
 

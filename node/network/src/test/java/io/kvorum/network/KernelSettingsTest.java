@@ -73,7 +73,7 @@ class KernelSettingsTest {
     }
 
     @Test
-    void aNodeFollowsAsManyConnectionsAsOnK3s() {
+    void conntrackLimitMatchesK3s() {
         Path most = kernel.resolve("net/netfilter/nf_conntrack_max");
         put("net/netfilter/nf_conntrack_max", "65536\n");
 
@@ -85,7 +85,7 @@ class KernelSettingsTest {
     }
 
     @Test
-    void aLargerTableOfConnectionsStays() {
+    void largerConntrackTableIsKept() {
         put("net/netfilter/nf_conntrack_max", "1048576\n");
 
         KernelSettings.forwarding(kernel, 2, this::load).ensure();

@@ -55,7 +55,7 @@ public final class LeadershipListeners implements AutoCloseable {
                 tell(news.take());
             }
         } catch (InterruptedException e) {
-            // Closed.
+            // The thread is interrupted on close.
             Thread.currentThread().interrupt();
         }
     }

@@ -59,7 +59,7 @@ public interface Store extends AutoCloseable {
     /** Compacts the history before the revision. Reads and watches of it then fail with {@link StoreException.Compacted}. */
     void compact(Revision revision);
 
-    /** @throws StoreException.Compacted at once when the start is compacted */
+    /** @throws StoreException.Compacted immediately if the start revision is compacted */
     WatchStream watch(WatchRequest request);
 
     /** Blocks until this replica has seen every write acknowledged before the call. */
@@ -90,7 +90,7 @@ public interface Store extends AutoCloseable {
         return "no quorum";
     }
 
-    /** Calls the listener now and at every change of leadership, in order, on a thread of the store; it must not block. */
+    /** Calls the listener now and on every leadership change, in order, on a thread of the store. The listener must not block. */
     void onLeadership(LeadershipListener listener);
 
     /** Receives leadership changes. */

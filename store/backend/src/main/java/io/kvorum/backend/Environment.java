@@ -31,7 +31,7 @@ final class Environment {
     private static final int INFO_LAST_PAGE = 16;
     private static final int FILE_MODE = 0600;
 
-    /** Reader slots LMDB itself may take for copies, and a margin. */
+    /** Reader slots that LMDB itself may use to copy the database, plus a margin. */
     private static final int SPARE_READERS = 8;
 
     final Lmdb lmdb;
@@ -162,7 +162,7 @@ final class Environment {
         return stat.get(JAVA_LONG, 32);
     }
 
-    /** Branch, leaf and overflow pages of a table. */
+    /** Returns the number of branch, leaf and overflow pages of a table. */
     private long pages(MemorySegment txn, int table, MemorySegment stat) {
         check(lmdb.stat(txn, table, stat), "reading a table's size");
         return stat.get(JAVA_LONG, 8) + stat.get(JAVA_LONG, 16) + stat.get(JAVA_LONG, 24);

@@ -298,7 +298,7 @@ class Lmdb {
         }
     }
 
-    /** The memory a {@code MDB_val} points at; valid until its transaction ends or writes. */
+    /** Returns the memory that an {@code MDB_val} points to. It is valid until its transaction ends or writes. */
     static MemorySegment content(MemorySegment val) {
         return val.get(ADDRESS, VAL_DATA).reinterpret(val.get(JAVA_LONG, VAL_SIZE));
     }

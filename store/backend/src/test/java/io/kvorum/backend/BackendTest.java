@@ -27,7 +27,7 @@ class BackendTest {
     Path directory;
 
     @Test
-    void whatWasCommittedIsThereAfterReopeningTogetherWithItsPosition() {
+    void committedDataAndPositionSurviveReopening() {
         try (Backend backend = open(8)) {
             commit(backend, 1, "a", "1");
             commit(backend, 2, "b", "2");
@@ -69,7 +69,7 @@ class BackendTest {
     }
 
     @Test
-    void deletingAKeyThatIsNotThereIsNoError() {
+    void deletingAMissingKeySucceeds() {
         try (Backend backend = open(8)) {
             WriteBatch batch = new WriteBatch();
             batch.delete("t", Bytes.utf8("nobody"));
@@ -133,7 +133,7 @@ class BackendTest {
     }
 
     @Test
-    void aCopyHoldsOneMomentWithItsPosition() throws IOException {
+    void copyIsAConsistentSnapshotWithItsPosition() throws IOException {
         Path copy = Files.createDirectory(directory.resolve("copy"));
         try (Backend backend = open(8)) {
             commit(backend, 1, "a", "1");
@@ -147,7 +147,7 @@ class BackendTest {
     }
 
     @Test
-    void sizeInUseShrinksByDeletingAndSizeDoesNot() {
+    void deletingReducesSizeInUseButNotTotalSize() {
         try (Backend backend = open(8)) {
             commit(backend, 1, "a", "x".repeat(1 << 20));
             long size = backend.sizeBytes();

@@ -63,7 +63,7 @@ class DamageTest {
     }
 
     @Test
-    void whatIsNotDamagedIsVerified() {
+    void intactDataPassesVerification() {
         write("one", "two", "", "x".repeat(50_000));
         try (Backend backend = open()) {
             backend.verify();
@@ -78,7 +78,7 @@ class DamageTest {
      * would crash this process.
      */
     @Test
-    void whateverByteTheDiskChangesNothingWrongIsReadAndNothingBreaks() throws IOException {
+    void anyCorruptByteCausesNeitherWrongReadsNorCrashes() throws IOException {
         long seed = Long.getLong("kvorum.seed", System.nanoTime());
         Random random = new Random(seed);
         Map<Bytes, Bytes> written = fill(random);

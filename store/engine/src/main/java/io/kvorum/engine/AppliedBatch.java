@@ -70,7 +70,7 @@ final class AppliedBatch {
         return results;
     }
 
-    /** The first entry of the batch that is not done now. */
+    /** Returns the index of the first entry in the batch that is not applied yet. */
     int next() {
         return next;
     }

@@ -93,7 +93,7 @@ final class Applier implements StateMachine {
         }
     }
 
-    /** Returns how many entries of the batch are then done. */
+    /** Returns the total number of entries of the batch that are applied after this call. */
     private int applySome(List<Committed> batch, int from, Replica replica) {
         parts.committer().makeSpace(replica);
         AppliedBatch[] applied = new AppliedBatch[1];

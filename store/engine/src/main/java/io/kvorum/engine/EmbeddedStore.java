@@ -486,7 +486,7 @@ public final class EmbeddedStore implements Store {
         return currentReplica.get().newest();
     }
 
-    /** The newest revision this replica has. */
+    /** Returns the newest revision of this replica. */
     public Revision revision() {
         return currentReplica.get().newest();
     }

@@ -66,7 +66,7 @@ public final class Maintenance {
         }
     }
 
-    /** etcd's hash over all tables, in order: equal only between members that have removed the same history. */
+    /** Computes etcd's hash over all tables, in order. It is equal only on members that have removed the same history. */
     public int hashEverything() {
         CRC32C hash = new CRC32C();
         try (ReadView view = currentReplica.get().fileView(config.requestDeadline())) {

@@ -41,7 +41,7 @@ public final class StateSnapshot implements AutoCloseable {
         });
     }
 
-    /** The last entry of the log that is in here. */
+    /** Returns the position of the last log entry that the snapshot includes. */
     public LogPosition applied() {
         return new LogPosition(view.applied().term(), view.applied().index());
     }

@@ -73,7 +73,7 @@ final class Sweeper implements AutoCloseable {
         }
     }
 
-    /** Waits until nothing compacted is left, or the time is up. */
+    /** Waits until all compacted data is removed or the timeout expires. */
     void awaitIdle(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean[] isBusy = {true};

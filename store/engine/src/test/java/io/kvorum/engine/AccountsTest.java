@@ -83,7 +83,7 @@ class AccountsTest {
     }
 
     @Test
-    void whatIsAllowedByRulesThatHaveChangedDoesNothing() {
+    void requestAuthorizedByOutdatedRulesHasNoEffect() {
         script.put("a", "1");
         script.put("a", "2");
         enableWithRoot(accounts.hashed("secret"));

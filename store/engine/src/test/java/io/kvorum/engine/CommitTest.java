@@ -148,7 +148,7 @@ public class CommitTest {
     }
 
     @Test
-    void aFenceHoldsForTheTermTheEntryIsCommittedIn() throws Exception {
+    void fenceIsCheckedAgainstTheTermInWhichTheEntryIsCommitted() throws Exception {
         try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             script.put("a", "1", new Fence(1));
@@ -197,7 +197,7 @@ public class CommitTest {
     }
 
     @Test
-    void entriesThatAreInTheStateAlreadyDoNotHappenTwice() {
+    void appliedEntriesAreNotAppliedAgain() {
         try (TestStore script = open("a")) {
             script.put("a", "1");
             script.put("a", "2");

@@ -54,7 +54,7 @@ class CorruptionCheckTest {
     }
 
     @Test
-    void theLeaderItselfMayBeTheOddOne() {
+    void leaderCanBeTheDivergentMember() {
         try (TestStore script = written()) {
             Answers others = new Answers().with(SECOND, script, 1).with(THIRD, script, 1);
             assertThat(check(script, others)).containsExactly(SELF);

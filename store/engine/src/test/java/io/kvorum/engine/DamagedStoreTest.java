@@ -46,7 +46,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void aDamagedFileIsFoundAtTheStart() throws IOException {
+    void corruptFileIsDetectedAtStartup() throws IOException {
         try (TestStore script = TestStore.in(directory)) {
             script.put("damaged", VALUE);
         }

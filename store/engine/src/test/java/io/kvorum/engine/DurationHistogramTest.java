@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class DurationHistogramTest {
     @Test
-    void eachBucketHoldsWhatTheNarrowerOnesHoldToo() {
+    void bucketsAreCumulative() {
         DurationHistogram durations = new DurationHistogram(Duration.ofMillis(1), 3);
         durations.note(Duration.ofMillis(1).toNanos());
         durations.note(Duration.ofMillis(3).toNanos());

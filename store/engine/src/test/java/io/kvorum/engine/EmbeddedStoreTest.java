@@ -20,7 +20,7 @@ class EmbeddedStoreTest {
     Path directory;
 
     @Test
-    void aWriteOverTheLimitIsTooLarge() {
+    void writeOverTheSizeLimitIsRejected() {
         try (TestStore script = TestStore.in(directory)) {
             assertThatThrownBy(() -> script.put("a", "x".repeat(2_000_000)))
                     .isInstanceOf(StoreException.TooLarge.class);

@@ -60,7 +60,7 @@ class FirstReleaseTest {
     }
 
     @Test
-    void theStateOfTheFirstReleaseOpensWhole() throws Exception {
+    void dataOfTheFirstReleaseOpensIntact() throws Exception {
         Path stored = Path.of(
                 FirstReleaseTest.class.getResource("first-release/data.mdb").toURI());
         Path state = Files.createDirectories(directory.resolve("state/1"));

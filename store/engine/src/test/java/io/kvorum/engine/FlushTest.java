@@ -91,7 +91,7 @@ class FlushTest {
     }
 
     @Test
-    void aWriteIsReadAndWatchedBeforeItIsInTheFile() throws Exception {
+    void writeIsVisibleToReadsAndWatchesBeforeItIsFlushed() throws Exception {
         try (TestStore script = open("a");
                 WatchStream watch = script.watch("k", 2)) {
             script.put("k", "1");
@@ -113,7 +113,7 @@ class FlushTest {
     }
 
     @Test
-    void muchThatWaitsIsWrittenWithoutMoreWaiting() throws Exception {
+    void largeBacklogIsFlushedImmediately() throws Exception {
         String large = "v".repeat(1 << 20);
         try (TestStore script = open("a")) {
             for (int i = 0; i < 3; i++) {
@@ -206,7 +206,7 @@ class FlushTest {
     }
 
     @Test
-    void readersSeeTheSameThroughAllFlushes() throws Exception {
+    void readsAreConsistentAcrossFlushes() throws Exception {
         try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> readers = new ArrayList<>();

@@ -44,7 +44,7 @@ class InapplicableEntryTest {
     }
 
     @Test
-    void whatIsAppliedTogetherWithSuchAnEntryHappensOnce() throws Exception {
+    void entriesBatchedWithAnInapplicableEntryAreAppliedOnce() throws Exception {
         SimulatedLog log = new SimulatedLog(7);
         try (TestStore script = TestStore.on(EngineConfig.in(directory), log);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -88,7 +88,7 @@ class KeyScanTest implements StoreCalls {
     }
 
     @Test
-    void aReplicaThatLagsBehindIsNoObstacle() {
+    void scanWorksOnALaggingReplica() {
         assertThat(read(new Replica(store, true))).isEqualTo(KEYS);
     }
 }

@@ -24,7 +24,7 @@ class LongNamesTest {
     Path directory;
 
     @Test
-    void usersAndRolesWithLongNamesOutliveARestart() {
+    void usersAndRolesWithLongNamesSurviveARestart() {
         try (TestStore script = open()) {
             for (String name : new String[] {LONGEST_KEY, LONGER, LONGEST}) {
                 change(script, new AuthChange.AddRole(name));

@@ -81,7 +81,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void alarmsOutliveARestartAndHoldWritesBack() {
+    void alarmsSurviveARestartAndBlockWrites() {
         Alarm alarm = new Alarm(9, Alarm.Kind.NO_SPACE);
         try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");

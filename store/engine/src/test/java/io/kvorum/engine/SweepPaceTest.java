@@ -16,13 +16,13 @@ class SweepPaceTest {
     }
 
     @Test
-    void stepsGrowWhileTheyAreShortAndShrinkWhenWritesWouldWaitForThem() {
+    void stepsGrowWhileFastAndShrinkWhenTheyWouldDelayWrites() {
         assertThat(recordsBehindSteps(Duration.ofNanos(100_000))).isEqualTo(SweepPace.MAX_RECORDS);
         assertThat(recordsBehindSteps(Duration.ofMillis(5))).isEqualTo(SweepPace.FEWEST_RECORDS);
     }
 
     @Test
-    void theRestIsLongerThanTheStep() {
+    void pauseIsLongerThanTheStep() {
         pace.adapt(Duration.ofMillis(1), false);
 
         assertThat(pace.rest()).isEqualTo(Duration.ofMillis(4));
@@ -36,7 +36,7 @@ class SweepPaceTest {
     }
 
     @Test
-    void aStepThatTheDiskHeldUpIsNotFollowedByMinutesOfRest() {
+    void stepDelayedByTheDiskDoesNotCauseAPauseOfMinutes() {
         pace.adapt(Duration.ofSeconds(30), false);
 
         assertThat(pace.rest()).isEqualTo(SweepPace.LONGEST_REST);

@@ -40,7 +40,7 @@ class WatchTest {
     }
 
     @Test
-    void aWatcherThatFellOutOfMemoryIsFedFromDiskWithoutAGap() throws Exception {
+    void watcherBehindTheInMemoryHistoryCatchesUpFromDiskWithoutAGap() throws Exception {
         try (TestStore script = TestStore.with(EngineConfig.in(directory).withHistoryBytes(LITTLE));
                 WatchStream watch = script.watch("k", 0)) {
             for (int i = 0; i < 3000; i++) {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 final class ClientTls {
     private ClientTls() {}
 
-    /** @throws OperatorError when a file is missing or holds something else */
+    /** @throws OperatorError if a file is missing or has invalid content */
     static ChannelCredentials credentials(ExternalEtcdConfig.TlsFiles files) {
         TlsChannelCredentials.Builder built = TlsChannelCredentials.newBuilder();
         try {

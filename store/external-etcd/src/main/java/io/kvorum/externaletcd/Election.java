@@ -119,7 +119,7 @@ final class Election implements AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            // Closed.
+            // The thread is interrupted on close.
             Thread.currentThread().interrupt();
         }
     }

@@ -18,7 +18,7 @@ final class EtcdError {
         this.status = status;
     }
 
-    /** In one line. */
+    /** Returns the error as a single line. */
     String text() {
         String said = status.getDescription();
         Throwable cause = status.getCause();

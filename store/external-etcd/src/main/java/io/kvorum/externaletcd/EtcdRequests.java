@@ -30,7 +30,7 @@ final class EtcdRequests {
         return range.start().isEmpty() ? ZERO : text(range.start());
     }
 
-    /** Empty for a single key. */
+    /** Returns the range end, which is empty for a single key. */
     static ByteString end(KeyRange range) {
         Bytes end = range.end();
         if (end == null) {

@@ -32,7 +32,7 @@ final class EtcdWatch implements WatchStream {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition closing = lock.newCondition();
-    /** Guarded by the lock, as the two below. */
+    /** This field and the next two are guarded by the lock. */
     private @Nullable WatchCall call;
 
     private boolean isClosed;

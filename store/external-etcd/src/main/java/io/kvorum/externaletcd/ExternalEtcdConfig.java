@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record ExternalEtcdConfig(
         List<URI> endpoints, TlsFiles tls, String serverName, Duration requestLimit, Duration leaderLease) {
     private static final int DEFAULT_PORT = 2379;
-    /** etcd's own limit: five seconds for the disk and two elections. */
+    /** etcd's own request timeout: five seconds for the disk plus two election timeouts. */
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(7);
 
     /** The duration of Kubernetes's leader election leases. */

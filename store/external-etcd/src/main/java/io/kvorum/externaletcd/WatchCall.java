@@ -78,7 +78,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
         return member;
     }
 
-    /** @param deadline by {@link System#nanoTime} */
+    /** @param deadline a {@link System#nanoTime} value */
     News next(long deadline) throws InterruptedException {
         lock.lock();
         try {

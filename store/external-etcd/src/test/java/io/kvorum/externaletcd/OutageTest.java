@@ -109,7 +109,7 @@ class OutageTest {
     }
 
     @Test
-    void aWatchLosesAndDoublesNothingWhenTheClusterIsKilledUnderWriters() throws Exception {
+    void watchLosesAndDuplicatesNoEventsWhenTheClusterIsKilledDuringWrites() throws Exception {
         DebianEtcd etcd = alone();
         Store store = open(etcd.endpoint(), "one");
         StoreCalls calls = () -> store;
@@ -143,7 +143,7 @@ class OutageTest {
     }
 
     @Test
-    void aMemberMayGoAndWithoutAMajorityWhatIsLeftIsStillRead() {
+    void memberLossIsToleratedAndReadsContinueWithoutQuorum() {
         List<DebianEtcd> members = DebianEtcd.cluster(directory, 3);
         opened.addAll(members);
         members.forEach(DebianEtcd::start);
@@ -206,7 +206,7 @@ class OutageTest {
     }
 
     @Test
-    void aLeaderThatLosesTheClusterStopsLeading() throws Exception {
+    void leaderStepsDownWhenItLosesTheEtcdCluster() throws Exception {
         DebianEtcd etcd = alone();
         BlockingQueue<String> heard = listen(open(etcd.endpoint(), "one"));
         assertThat(next(heard)).isEqualTo("leads");

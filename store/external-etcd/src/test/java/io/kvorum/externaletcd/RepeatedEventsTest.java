@@ -77,7 +77,7 @@ class RepeatedEventsTest {
     }
 
     @Test
-    void aWatchPassesOverEventsThatItHasSeen() throws IOException, InterruptedException {
+    void watchSkipsDuplicateEvents() throws IOException, InterruptedException {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new Kv())
                 .addService(new Watch())

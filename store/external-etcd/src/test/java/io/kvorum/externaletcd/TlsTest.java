@@ -60,7 +60,7 @@ class TlsTest {
     }
 
     @Test
-    void aFileThatIsMissingIsNamed() {
+    void errorNamesTheMissingFile() {
         Path missing = directory.resolve("none.pem");
         ExternalEtcdConfig config = ExternalEtcdConfig.of(
                 "https://127.0.0.1:2379", new ExternalEtcdConfig.TlsFiles(missing, null, null), "one");

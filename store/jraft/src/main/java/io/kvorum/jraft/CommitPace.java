@@ -20,7 +20,7 @@ final class CommitPace {
     private final Map<String, Long> told = new ConcurrentHashMap<>();
     private volatile long lastAsked;
 
-    /** @param clock in nanoseconds */
+    /** @param clock returns the time in nanoseconds */
     CommitPace(LongSupplier clock) {
         this.clock = clock;
         this.lastAsked = clock.getAsLong() - LATELY.toNanos();

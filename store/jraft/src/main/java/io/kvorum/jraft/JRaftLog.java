@@ -44,7 +44,7 @@ public final class JRaftLog implements ReplicatedLog {
         this.config = config;
     }
 
-    /** Touches nothing yet: files and sockets are opened by {@link #start}. */
+    /** Does no I/O: {@link #start} opens the files and sockets. */
     public static JRaftLog open(JRaftLogConfig config) {
         return new JRaftLog(config);
     }

@@ -140,7 +140,7 @@ final class Proposals {
     }
 
     private interface End {
-        /** Empty when the entry was committed. */
+        /** Reports the outcome. The rejection is empty if the entry was committed. */
         void ended(Optional<Rejection> rejection);
     }
 

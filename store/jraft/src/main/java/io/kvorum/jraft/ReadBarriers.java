@@ -31,7 +31,7 @@ final class ReadBarriers {
         this.noQuorum = noQuorum;
     }
 
-    /** Tries again until the deadline: during an election, or before a new leader's first entry is committed. */
+    /** Returns the read index. Retries until the deadline during an election or before a new leader's first entry is committed. */
     long await(Deadline deadline) {
         while (true) {
             if (isRemoved.getAsBoolean()) {
@@ -63,7 +63,7 @@ final class ReadBarriers {
         try {
             node.readIndex(new byte[0], closure);
         } catch (IllegalStateException e) {
-            throw noQuorum.apply(String.valueOf(e.getMessage())); // it stops
+            throw noQuorum.apply(String.valueOf(e.getMessage())); // the JRaft node is stopping
         }
     }
 

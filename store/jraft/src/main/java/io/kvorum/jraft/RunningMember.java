@@ -404,7 +404,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         return memberships.latest().orElseGet(config::initialMembers);
     }
 
-    /** A change is committed before it is applied here. */
+    /** Waits until a membership change is applied on this member, which happens after it is committed. */
     void awaitMembers(Deadline deadline, Predicate<List<Member>> changed) {
         while (!changed.test(members())) {
             deadline.pause("apply the membership change");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClassPathTest {
     @Test
-    void theLibrarysOwnTransportAndStorageAreNotThere() {
+    void libraryTransportAndStorageAreExcluded() {
         for (String absent : List.of(
                 "com.alipay.remoting.rpc.RpcServer",
                 "com.caucho.hessian.io.Hessian2Input",
@@ -29,7 +29,7 @@ class ClassPathTest {
     }
 
     @Test
-    void theGeneratedMessagesAreThereOnceAndNew() throws Exception {
+    void generatedMessagesArePresentOnceAndUpToDate() throws Exception {
         assertThat(GeneratedMessage.class).isAssignableFrom(RpcRequests.AppendEntriesRequest.class);
         assertThat(RpcRequests.AppendEntriesRequest.class.getSuperclass()).isEqualTo(GeneratedMessage.class);
         assertThat(RaftOutter.EntryMeta.class.getSuperclass()).isEqualTo(GeneratedMessage.class);

@@ -74,7 +74,7 @@ class ClusterTest {
     }
 
     @Test
-    void whatTheLeaderWritesReachesAllAndAReadAtAFollowerSeesIt() {
+    void leaderWritesAreReplicatedAndVisibleOnFollowers() {
         startThree();
         TestMember leader = leader();
         leader.write("one");
@@ -119,7 +119,7 @@ class ClusterTest {
     }
 
     @Test
-    void aFollowerPassesProposalsOn() {
+    void followerForwardsProposals() {
         startThree();
         TestMember follower = follower();
         for (int i = 0; i < 100; i++) {
@@ -131,7 +131,7 @@ class ClusterTest {
     }
 
     @Test
-    void entriesFarLargerThanAMessageOfTheLibraryArrive() {
+    void entriesLargerThanTheLibraryMessageSizeAreReplicated() {
         startThree();
         TestMember follower = follower();
         String large = "x".repeat(60_000);
@@ -326,7 +326,7 @@ class ClusterTest {
     }
 
     @Test
-    void aLearnerThatDoesNotRunGetsNoVote() {
+    void learnerThatIsNotRunningIsNotPromoted() {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();
@@ -445,7 +445,7 @@ class ClusterTest {
     }
 
     @Test
-    void aJoinerBehindTheCutLogGetsTheStateAndThenTheEntries() {
+    void newMemberBehindTheTruncatedLogGetsASnapshotAndThenEntries() {
         Member first = TestMember.voter(1);
         TestMember lone = start(TestMember.snapshotEvery(40, config(first, List.of(first))));
         lone.awaitLead();
@@ -526,7 +526,7 @@ class ClusterTest {
     }
 
     @Test
-    void aValidCertificateSpeaksForItsOwnMemberOnly() {
+    void certificateAuthenticatesOnlyItsOwnMember() {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();

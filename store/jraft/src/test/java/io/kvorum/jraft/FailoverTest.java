@@ -164,7 +164,7 @@ class FailoverTest {
     }
 
     @Test
-    void allKilledAtOnceComeBackWithEverythingThatWasAcknowledged() throws Exception {
+    void acknowledgedWritesSurviveKillingAllMembersAtOnce() throws Exception {
         leader();
         var stop = new AtomicBoolean();
         List<Thread> writers = children.values().stream()
@@ -212,7 +212,7 @@ class FailoverTest {
     }
 
     @Test
-    void aFrozenLeaderIsReplacedAndFollowsWhenItWakesUp() throws Exception {
+    void frozenLeaderIsReplacedAndResumesAsAFollower() throws Exception {
         Child frozen = leader();
         var stop = new AtomicBoolean();
         List<Thread> writers = children.values().stream()

@@ -162,7 +162,7 @@ class ReceivedEntriesTest {
     }
 
     @Test
-    void entriesOfALeaderThatDiedDoNotHoldUpThoseOfTheNext() throws Exception {
+    void entriesOfADeadLeaderDoNotBlockThoseOfTheNextLeader() throws Exception {
         try (PeerNetwork here = network(self);
                 PeerNetwork there = network(dying);
                 PeerNetwork elsewhere = network(next)) {

@@ -229,7 +229,7 @@ class SingleMemberTest {
     }
 
     @Test
-    void plainConnectionsAreForLoopbackOnlyAndAWildcardIsNever() {
+    void plaintextIsAllowedOnlyOnLoopbackAndNeverOnAWildcardAddress() {
         assertThatThrownBy(() -> TestMember.config(
                         directory,
                         new Member(self.id(), new InetSocketAddress("0.0.0.0", 1234), false),
@@ -244,7 +244,7 @@ class SingleMemberTest {
     }
 
     @Test
-    void anEntryKeepsItsBytes() {
+    void entryBytesArePreserved() {
         try (var member = start()) {
             member.log.propose(new TestProposal("ü-\u0000-x"));
             member.awaitEntry("ü-\u0000-x");

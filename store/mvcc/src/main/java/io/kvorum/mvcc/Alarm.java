@@ -18,7 +18,7 @@ public record Alarm(long member, Kind kind) {
         CORRUPT
     }
 
-    /** The protobuf message {@code AlarmMember}, as etcd's file has it as a key. */
+    /** Encodes the alarm as the protobuf message {@code AlarmMember}, which etcd's database file uses as a key. */
     public Bytes encode() {
         WireWriter out = new WireWriter(16);
         out.number(MEMBER, member);

@@ -42,7 +42,7 @@ public sealed interface Compare {
         };
     }
 
-    /** @param comparison of the key's side with the expected side, as {@link Comparable} gives it */
+    /** @param comparison the result of comparing the key's actual value with the expected one, as defined by {@link Comparable} */
     default boolean relates(int comparison) {
         return switch (relation()) {
             case EQUAL -> comparison == 0;

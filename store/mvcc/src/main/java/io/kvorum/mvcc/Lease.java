@@ -31,7 +31,7 @@ public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long ren
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id.value()).array());
     }
 
-    /** The protobuf message {@code leasepb.Lease}, as in etcd's own file. */
+    /** Encodes the lease as the protobuf message {@code leasepb.Lease}, as in etcd's database file. */
     public Bytes encode() {
         WireWriter out = new WireWriter(32);
         out.number(ID, id.value());

@@ -17,7 +17,7 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
     private static final int NAME = 2;
     private static final int PEER_URL = 3;
     private static final int CLIENT_URL = 4;
-    /** Not in etcd's message. */
+    /** A field that etcd's message does not have. */
     private static final int VOTE_DUE = 16;
 
     public MemberRecord {
@@ -44,7 +44,7 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
     }
 
-    /** The protobuf message {@code Member} of etcd's API. */
+    /** Encodes the member as the protobuf message {@code Member} of etcd's API. */
     public Bytes encode() {
         WireWriter out = new WireWriter(128);
         out.number(ID, id);

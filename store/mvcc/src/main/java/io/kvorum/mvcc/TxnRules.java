@@ -21,7 +21,7 @@ public enum TxnRules {
 
     private static final String DUPLICATE = "duplicate key given in txn request";
 
-    /** @return what is wrong with the transaction, if anything */
+    /** @return the reason why the transaction is invalid, or empty if it is valid */
     public Optional<String> violation(Operation.Txn txn) {
         return mayWriteTwice(txn.success()) || mayWriteTwice(txn.failure()) ? Optional.of(DUPLICATE) : Optional.empty();
     }
@@ -55,7 +55,7 @@ public enum TxnRules {
         return writes;
     }
 
-    /** Only one branch of the nested transaction will run, so the two may write the same keys. */
+    /** Adds the writes of a nested transaction. Its two branches may write the same keys, because only one of them runs. */
     private boolean addNested(Operation.Txn nested, Writes writes) {
         Writes success = writesOf(nested.success());
         Writes failure = writesOf(nested.failure());

@@ -11,7 +11,7 @@ public final class DurationHistogram {
     private final LongAdder[] counts;
     private final LongAdder nanos = new LongAdder();
 
-    /** @param first the narrowest bucket's bound */
+    /** @param first the upper bound of the first bucket */
     public DurationHistogram(Duration first, int buckets) {
         bounds = new long[buckets];
         counts = new LongAdder[buckets + 1];
@@ -48,7 +48,7 @@ public final class DurationHistogram {
      */
     public record Bucket(double seconds, long count) {}
 
-    /** In ascending order; the last one has all. */
+    /** Returns the buckets in ascending order. The last one counts all observations. */
     public List<Bucket> buckets() {
         List<Bucket> all = new ArrayList<>(counts.length);
         long sum = 0;

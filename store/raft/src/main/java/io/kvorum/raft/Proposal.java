@@ -6,7 +6,7 @@ import io.kvorum.model.Bytes;
 public interface Proposal {
     Bytes entry();
 
-    /** Called at most once, on a thread of the log, when the entry surely or possibly will not be committed; must not block. */
+    /** Reports that the entry will not or might not be committed. Called at most once, on a thread of the log; must not block. */
     void rejected(Rejection rejection);
 
     /** The reason why a proposal failed. */

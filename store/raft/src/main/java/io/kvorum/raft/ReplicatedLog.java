@@ -37,7 +37,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * retried after any failure. They throw IllegalArgumentException for an invalid change, and LogUnavailable on timeout.
      */
 
-    /** Adds a member without a vote; blocks until the change is committed. */
+    /** Adds a non-voting member and blocks until the change is committed. */
     void addLearner(Member learner, Duration deadline);
 
     /** Promotes a learner to a voter. Rejects one that has not caught up. */
@@ -73,7 +73,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * within about a second.
      */
     default void handOverLeadership() {
-        // A log that cannot do that leaves it to an election.
+        // Without leadership transfer, the other members elect a new leader.
     }
 
     /** Disaster recovery: makes this member the only voter, without a quorum. */

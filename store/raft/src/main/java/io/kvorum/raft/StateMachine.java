@@ -23,10 +23,10 @@ public interface StateMachine {
         return applied();
     }
 
-    /** Leadership changed. Must not block. */
+    /** Reports a leadership change. Must not block. */
     void leadershipChanged(Leadership leadership);
 
-    /** The committed membership changed. Must not block. */
+    /** Reports a change of the committed membership. Must not block. */
     void membersChanged(List<Member> members);
 
     /** The disk space that {@link #saveSnapshot} needs; 0 if unknown. Called on any thread. */

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ProgressTest {
     @Test
-    void aMemberWithoutAnyEntryHasNotCaughtUpHoweverYoungTheLog() {
+    void memberWithoutEntriesIsNotCaughtUpEvenIfTheLogIsShort() {
         assertThat(new Progress(0, 0, 18).isCaughtUp()).isFalse();
         assertThat(new Progress(18, 0, 0).isCaughtUp()).isTrue();
     }

@@ -105,7 +105,7 @@ public final class DatabaseContent implements PointInTimeContent {
         }
     }
 
-    /** The store keeps a revision readable for minutes, which is long enough: there is nothing to release. */
+    /** Releases nothing: the store keeps a revision readable for minutes, which is long enough. */
     @Override
     public void close() {}
 }

@@ -14,7 +14,7 @@ public enum EtcdBucket {
     CLUSTER("cluster"),
     /** One record per change: {@link io.kvorum.mvcc.storage.RevisionKey} to {@code mvccpb.KeyValue}. */
     KEY("key"),
-    /** One record per lease: its id as 8 bytes to {@code leasepb.Lease}. */
+    /** One record per lease: the key is the 8-byte ID and the value is a {@code leasepb.Lease}. */
     LEASE("lease"),
     /** The members, by their id in hexadecimal; a restore replaces them. */
     MEMBERS("members"),

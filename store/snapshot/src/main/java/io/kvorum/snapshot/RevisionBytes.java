@@ -12,7 +12,7 @@ final class RevisionBytes {
 
     private RevisionBytes() {}
 
-    /** Empty when these are not the bytes of a change's revision. */
+    /** Returns empty if the bytes do not encode the revision of a change. */
     static Optional<RevisionKey> parse(Bytes bytes) {
         boolean isLong = bytes.length() == LENGTH || RevisionKey.isTombstone(bytes);
         if (!isLong || bytes.at(SEPARATOR_AT) != '_') {

@@ -41,7 +41,7 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
         return new SnapshotFile(DatabaseFile.open(file, Trailer.BYTES));
     }
 
-    /** Opens a copy of {@code member/snap/db}, which has no trailer; if there is one, it is not looked at. */
+    /** Opens a copy of {@code member/snap/db}, which has no trailer. Ignores a trailer if one is present. */
     public static SnapshotFile openUnverified(Path file) {
         try {
             int trailer = Trailer.isPresent(Files.size(file)) ? Trailer.BYTES : 0;

@@ -35,7 +35,7 @@ public record SnapshotMeta(
     private static final Bytes CONF_STATE = Bytes.utf8("confState");
     private static final Bytes CLUSTER_VERSION = Bytes.utf8("clusterVersion");
 
-    /** The facts as entries of {@code meta}, for a content that is to be written. */
+    /** Returns the metadata as the entries to write to the {@code meta} bucket. */
     public SortedMap<Bytes, Bytes> ofMeta() {
         SortedMap<Bytes, Bytes> entries = new TreeMap<>();
         entries.put(INDEX, number(appliedIndex));
@@ -49,7 +49,7 @@ public record SnapshotMeta(
         return entries;
     }
 
-    /** The facts as entries of {@code cluster}. */
+    /** Returns the metadata as entries of the {@code cluster} bucket. */
     public SortedMap<Bytes, Bytes> ofCluster() {
         SortedMap<Bytes, Bytes> entries = new TreeMap<>();
         clusterVersion.ifPresent(text -> entries.put(CLUSTER_VERSION, Bytes.utf8(text)));
@@ -66,7 +66,7 @@ public record SnapshotMeta(
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     }
 
-    /** @throws IllegalArgumentException when a fact has a senseless form */
+    /** @throws IllegalArgumentException if a metadata value is malformed */
     static SnapshotMeta of(SortedMap<Bytes, Bytes> meta, SortedMap<Bytes, Bytes> cluster) {
         return new SnapshotMeta(
                 number(meta, INDEX),

@@ -61,7 +61,7 @@ public final class StoreContent implements PointInTimeContent {
         ascending.forEach(visitor::visit);
     }
 
-    /** etcd finds users and roles by their whole names, however long. */
+    /** Keys the entries by full name, because etcd looks up users and roles by full name, regardless of length. */
     private SortedMap<Bytes, Bytes> byName(Table table) {
         SortedMap<Bytes, Bytes> records = new TreeMap<>(Comparator.naturalOrder());
         state.scan(table, (key, record) -> records.put(NameKey.nameOf(key, record), record));

@@ -42,7 +42,7 @@ class DatabaseContentTest implements StoreCalls {
     }
 
     @Test
-    void allKeysAreThereInTheOrderOfTheirRevisions() {
+    void allKeysArePresentInRevisionOrder() {
         for (int i = 0; i < KEYS; i++) {
             put("k" + i, "v");
         }

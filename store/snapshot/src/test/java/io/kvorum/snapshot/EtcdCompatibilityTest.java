@@ -30,7 +30,7 @@ class EtcdCompatibilityTest {
     }
 
     @Test
-    void etcdctlSeesInOurSnapshotsWhatWeSee() throws Exception {
+    void etcdctlReportsTheSameSnapshotContentsAsKvorum() throws Exception {
         assertSameStatus(new MemoryContent());
         MemoryContent one = new MemoryContent();
         one.put("alone", Bytes.utf8("value"));
@@ -123,7 +123,7 @@ class EtcdCompatibilityTest {
     }
 
     @Test
-    void weReadWhatARealEtcdSaved() throws Exception {
+    void snapshotSavedByARealEtcdIsReadable() throws Exception {
         Path file = directory.resolve("theirs.db");
         NavigableMap<Key, KeyValue> served;
         try (RealEtcd etcd = RealEtcd.start(directory)) {

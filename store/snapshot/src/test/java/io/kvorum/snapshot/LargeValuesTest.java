@@ -57,7 +57,7 @@ class LargeValuesTest implements StoreCalls {
     }
 
     @Test
-    void aCopyReadsFewOfThemAtATime() {
+    void copyReadsFewLargeValuesAtATime() {
         assertThat(StoreCopy.into(directory.resolve("copy"), read, false).keys())
                 .isEqualTo(KEYS);
 
@@ -70,7 +70,7 @@ class LargeValuesTest implements StoreCalls {
     }
 
     @Test
-    void aSnapshotOfADatabaseReadsFewOfThemAtATime() {
+    void databaseSnapshotReadsFewLargeValuesAtATime() {
         List<Long> sizes = new ArrayList<>();
         try (var content = new DatabaseContent(read, 4096, directory)) {
             content.scan(EtcdBucket.KEY, (_, value) -> sizes.add((long) value.length()));

@@ -48,7 +48,7 @@ class RestoreTest {
     }
 
     @Test
-    void everyObjectIsThereAndRevisionsNeverRunBackwards() {
+    void everyObjectIsRestoredAndRevisionsNeverDecrease() {
         MemoryContent content = new MemoryContent();
         content.grant(7);
         content.put("a", Bytes.utf8("1"), new LeaseId(7));

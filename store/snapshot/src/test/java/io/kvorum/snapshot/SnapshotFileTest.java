@@ -56,7 +56,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void aWriteThatFailsLeavesTheOldSnapshotAndNothingElse() throws Exception {
+    void failedWriteKeepsTheOldSnapshotAndLeavesNoOtherFiles() throws Exception {
         Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, new MemoryContent());
         byte[] before = Files.readAllBytes(file);
@@ -73,14 +73,14 @@ class SnapshotFileTest {
     }
 
     @Test
-    void aMissingSnapshotIsInaccessibleAndNotDamaged() {
+    void missingSnapshotIsReportedAsInaccessibleNotCorrupt() {
         assertThatThrownBy(() -> SnapshotFile.open(directory.resolve("none")))
                 .isInstanceOf(SnapshotInaccessible.class)
                 .hasMessageContaining("none");
     }
 
     @Test
-    void noChangedByteAndNoCutPassesTheTrailer() throws Exception {
+    void trailerDetectsAnyChangedByteOrTruncation() throws Exception {
         byte[] whole = sample();
         SplittableRandom random = new SplittableRandom(11);
         for (int i = 0; i < MUTATIONS; i++) {
@@ -94,7 +94,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void withoutATrailerDamageIsNothingWorseThanDamage() throws Exception {
+    void corruptionWithoutATrailerCausesOnlyCorruptionErrors() throws Exception {
         byte[] whole = sample();
         SplittableRandom random = new SplittableRandom(12);
         int rejected = 0;

@@ -114,7 +114,7 @@ class StoreContentTest {
     }
 
     @Test
-    void usersKeepTheirPasswordsAndRights() throws Exception {
+    void usersKeepTheirPasswordsAndPermissions() throws Exception {
         put("a", "1", LeaseId.NONE);
         change(new AuthChange.AddRole("reader"));
         change(new AuthChange.AddUser("root", store.accounts().hashed("rootsecret"), true));

@@ -60,7 +60,7 @@ final class BatchTransaction {
         }
     }
 
-    /** Once, before the first client's part. */
+    /** Prefetches the keys' last rows. Called once, before the first client's write. */
     void readAhead(Set<Key> keys) throws SQLException {
         pending.readAhead(keys);
     }
@@ -91,7 +91,7 @@ final class BatchTransaction {
         return compacted;
     }
 
-    /** In the order of their ids. */
+    /** Returns the written rows in ID order. */
     List<Row> rows() {
         return rows;
     }

@@ -34,11 +34,11 @@ final class ChangeFeed {
     /** The last change delivered to watchers; null before the first. */
     private volatile @Nullable Row last;
 
-    /** The table had less than this server has seen. */
+    /** True if the table was found to be behind what this server has seen. */
     private volatile boolean sawLess;
 
     private volatile long newest;
-    /** Never beyond {@link #newest}. */
+    /** Never greater than {@link #newest}. */
     private volatile long compacted;
 
     ChangeFeed(Database database, SqlSettings settings, long newest, long compacted) {
@@ -57,7 +57,7 @@ final class ChangeFeed {
         return compacted;
     }
 
-    /** Empty before there was a change. */
+    /** Returns empty before the first change. */
     Optional<SeenChange> lastSeen() {
         return Optional.ofNullable(last).map(SeenChange::of);
     }
@@ -179,7 +179,7 @@ final class ChangeFeed {
             return compacted;
         }
 
-        /** @throws StoreException.Stopped when nothing is served any more */
+        /** @throws StoreException.Stopped if the store has stopped serving requests */
         @Override
         public void rejectIfStopped() {
             database.rejectIfStopped();

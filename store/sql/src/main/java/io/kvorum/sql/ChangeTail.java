@@ -47,7 +47,7 @@ final class ChangeTail implements AutoCloseable {
         }
     }
 
-    /** Until the connection is lost. */
+    /** Follows the changes until the connection is lost. */
     private void follow() throws InterruptedException {
         try (Connection connection = dialect.connect()) {
             while (closed.getCount() > 0) {

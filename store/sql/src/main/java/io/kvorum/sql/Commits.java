@@ -56,7 +56,7 @@ final class Commits implements AutoCloseable {
         return clients.get();
     }
 
-    /** @param isBusy whether the caller has other work, and need not wait */
+    /** @param isBusy whether the caller has more to write, so that the sync may be left to the background thread */
     void add(Commit commit, boolean isBusy) {
         clients.addAndGet(commit.group().size());
         waiting.add(commit);
@@ -111,7 +111,7 @@ final class Commits implements AutoCloseable {
         commit.group().forEach(write -> write.fail(reason));
     }
 
-    /** Nothing is added any more. */
+    /** Syncs the pending transactions. None may be added afterwards. */
     @Override
     public void close() {
         isClosed = true;

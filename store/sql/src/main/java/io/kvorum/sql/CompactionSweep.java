@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Deletes compacted rows in small batches, so that client writes do not wait and the disk load stays even. Not thread-safe. */
 final class CompactionSweep {
-    /** Between two steps. */
+    /** The pause between two sweep steps. */
     static final Duration PAUSE = Duration.ofMillis(20);
 
     private static final int LEAST_ROWS = 20;
@@ -25,7 +25,7 @@ final class CompactionSweep {
         this.writer = writer;
     }
 
-    /** @return how much is left, in rows and changes; zero when there is nothing to do */
+    /** @return the remaining work, in rows and changes; zero if there is none */
     long step(Fence fence) {
         CompactedRows now = rows;
         if (now == null) {

@@ -26,7 +26,7 @@ final class Election implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration EVERY = Duration.ofSeconds(1);
-    /** The heartbeat of a leader that has stepped down. */
+    /** The heartbeat value that a leader writes when it steps down. */
     private static final long VACANT = -1;
 
     private final Writer writer;
@@ -99,7 +99,7 @@ final class Election implements AutoCloseable {
             LOG.atDebug()
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to read or renew the leader lease in the database");
-            // the next step would come too late
+            // steps down now if the timeout would expire before the next step
             if (fence != null
                     && nanoTime.getAsLong() - lastAt > TIMEOUT.minus(EVERY).toNanos()) {
                 lead(null);

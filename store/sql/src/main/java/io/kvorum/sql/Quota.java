@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Quota {
     private static final Logger LOG = LoggerFactory.getLogger(Quota.class);
-    /** Generous: pages that a row may split in the table and in the index. */
+    /** A generous estimate per row that includes page splits in the table and the index. */
     private static final int ROW_BYTES = 16 << 10;
 
     private final long quotaBytes;

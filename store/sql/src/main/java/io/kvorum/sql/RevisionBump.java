@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
  */
 record RevisionBump(SeenChange seen) implements BatchTransaction.Work<Long> {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionBump.class);
-    /** Other servers may have seen more than this one. */
+    /** Large, because other servers may have seen higher revisions than this one. */
     private static final long DISTANCE = 1_000_000;
 
-    /** @return the newest revision now */
+    /** @return the resulting newest revision */
     @Override
     public Long in(BatchTransaction turn) throws SQLException {
         if (seen.isMissing(turn.table(), turn.compacted())) {

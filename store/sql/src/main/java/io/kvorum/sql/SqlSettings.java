@@ -27,7 +27,7 @@ public record SqlSettings(
     /** The embedded store's defaults, except for the quota, which K3s applies only to etcd. */
     public static final SqlSettings DEFAULT = new SqlSettings(3 * MIB / 2, Duration.ofSeconds(10), 5000, 8 * MIB, 4);
 
-    /** Without a quota. */
+    /** Uses no quota. */
     public SqlSettings(
             long maxRequestBytes, Duration requestDeadline, int maxWaitingRequests, long historyBytes, int readers) {
         this(maxRequestBytes, requestDeadline, maxWaitingRequests, historyBytes, readers, NO_QUOTA);

@@ -54,7 +54,7 @@ public final class SqlStore implements Store {
     private final TableMaintenance upkeep;
     private final ChangeTail changeTail;
 
-    /** @param table with the connection that will write, the table being there */
+    /** @param table an existing table, with the connection to use for writes */
     private SqlStore(KineTable table, SqlSettings settings, InstantSource clock) throws SQLException {
         this.settings = settings;
         this.clock = clock;
@@ -208,7 +208,7 @@ public final class SqlStore implements Store {
                 throw new StoreException.FutureRevision(at, now);
             }
             rejectCompacted(asked);
-            // rows up to a revision never change, so that several statements see one state until it is compacted
+            // rows up to a revision never change until it is compacted, so several statements see the same state
             T result = feed.readHistory(table -> query.at(table, at.value()));
             rejectCompacted(asked);
             if (at.value() >= feed.compacted()) {

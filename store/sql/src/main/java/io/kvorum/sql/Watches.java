@@ -43,11 +43,11 @@ final class Watches {
 
         long compacted();
 
-        /** @throws StoreException.Stopped when nothing is served any more */
+        /** @throws StoreException.Stopped if the store has stopped serving requests */
         void rejectIfStopped();
     }
 
-    /** Called in the order of revisions, once readers see them. */
+    /** Publishes the rows. Called in revision order, once they are visible to readers. */
     void publish(List<Row> rows, List<Integer> ends, long nowNewest) {
         lock.lock();
         try {

@@ -50,7 +50,7 @@ final class Writer implements AutoCloseable {
     private int lastSize;
     private long lastTookNanos;
 
-    /** The table may hold more than this server has seen. */
+    /** True if the table may contain rows that this server has not seen. */
     private boolean isUnsure;
 
     /** A new connection may lead to a restored database or to a replica that lagged. */
@@ -76,7 +76,7 @@ final class Writer implements AutoCloseable {
         thread.start();
     }
 
-    /** Writes, and returns when that is on stable storage. */
+    /** Runs the write and blocks until it is durable. */
     <T> T write(BatchTransaction.Work<T> work) {
         return write(work, deadline);
     }
@@ -268,7 +268,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** @param isOver whether the connection is not to be used again */
+    /** @param isOver whether the connection must be discarded */
     private void rollBack(boolean isOver) {
         KineTable now = table;
         if (now == null) {
@@ -300,7 +300,7 @@ final class Writer implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        // wakes the thread; a full queue does so too
+        // wakes the writer thread; if the queue is full, the thread wakes anyway
         queue.offer(new PendingWrite<>(BatchTransaction::newest));
         try {
             thread.join(deadline);

@@ -83,7 +83,7 @@ class CompactionSweepTest {
     }
 
     @Test
-    void keysReadTheSameWhereverTheRemovalOfTheirOldRowsStops() throws SQLException {
+    void readsAreUnchangedWhereverTheSweepOfOldRowsStops() throws SQLException {
         writeHistory();
         List<Row> before = standing();
         CompactedRows rows = CompactedRows.next(table);
@@ -112,7 +112,7 @@ class CompactionSweepTest {
     }
 
     @Test
-    void whatWasFoundInAnotherCopyOfTheDatabaseIsLeftAlone() throws SQLException {
+    void rowsFoundInAnotherCopyOfTheDatabaseAreNotDeleted() throws SQLException {
         writeHistory();
         CompactedRows found = CompactedRows.next(table);
         long before = rows();

@@ -35,7 +35,7 @@ class DatabaseTest {
     }
 
     @Test
-    void anAttemptToOpenADatabaseThatIsAwayLeavesNothingOpen() {
+    void openingAnUnreachableDatabaseLeaksNoResources() {
         AbsentDialect dialect = new AbsentDialect();
 
         assertThatThrownBy(() -> SqlStore.open(dialect, SqlSettings.DEFAULT, () -> Instant.EPOCH))

@@ -70,7 +70,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void whatK3sWroteIsThereWithItsRevisionsAndHistory() throws Exception {
+    void k3sDataIsReadWithItsRevisionsAndHistory() throws Exception {
         open();
         try (WatchStream watch = watch("/registry/pods/", 3)) {
             assertThat(store().status().revision()).isEqualTo(new Revision(8));
@@ -88,7 +88,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void whatIsWrittenHereIsWhatK3sWouldHaveWritten() throws Exception {
+    void writtenRowsMatchWhatK3sWouldWrite() throws Exception {
         open();
         put("/registry/pods/a", "a3");
         delete("/registry/pods/a");
@@ -130,7 +130,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void smallChangesWriteSmallPagesInNewFilesAndInThoseOfK3s() throws Exception {
+    void smallChangesWriteSmallPagesInNewAndK3sFiles() throws Exception {
         open();
         store().close();
         Datastore.Sqlite fromK3s = datastore;
@@ -182,7 +182,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void aNewDatabaseHasK3sTableAndOfItsIndexesTheUniqueOne() throws Exception {
+    void newDatabaseHasTheK3sTableWithOnlyItsUniqueIndex() throws Exception {
         datastore = Datastore.defaultIn(directory.resolve("new"));
         open();
         store().close();
@@ -207,7 +207,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void indexesThatServeK3sAloneGoAndAnOperatorsOwnStay() throws Exception {
+    void k3sOnlyIndexesAreDroppedAndCustomIndexesAreKept() throws Exception {
         try (K3sDatabase k3s = K3sDatabase.open(datastore.file())) {
             k3s.run("CREATE INDEX kine_list_query_index ON kine (name, id DESC, deleted)");
             k3s.run("CREATE INDEX \"my index\" ON kine (lease)");
@@ -273,7 +273,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void theDatastoresOwnRowsAreNoKeys() {
+    void internalRowsAreNotExposedAsKeys() {
         open();
         assertThat(get("compact_rev_key")).isEmpty();
         for (String key : List.of("compact_rev_key", "gap-99", "17", " 1e5")) {

@@ -96,7 +96,7 @@ class MySqlServersTest extends SharedDatabase {
     }
 
     @Test
-    void theLocalSocketIsReachedToo() throws SQLException {
+    void connectsThroughTheLocalSocket() throws SQLException {
         MySqlServer server = (MySqlServer) server();
         MySqlDialect dialect = new MySqlDialect(MySqlServer.at("root@unix(" + server.socket() + ")/mysql"));
 

@@ -49,7 +49,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void withoutFilesForTlsTheConnectionIsEncryptedAllTheSame() throws Exception {
+    void connectionIsEncryptedEvenWithoutTlsFiles() throws Exception {
         PostgresDialect dialect = new PostgresDialect((Datastore.PostgreSql) database());
         dialect.prepare();
         try (Connection connection = dialect.connect();
@@ -61,7 +61,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void aServerIsWokenByWhatOthersWriteAndNotByWhatItWritesItself() throws Exception {
+    void serverIsNotifiedOfOtherServersWritesButNotItsOwn() throws Exception {
         PostgresDialect own = new PostgresDialect((Datastore.PostgreSql) database());
         PostgresDialect other = new PostgresDialect((Datastore.PostgreSql) database());
         own.prepare();

@@ -70,7 +70,7 @@ class RestoredCopyTest implements StoreCalls {
     }
 
     @Test
-    void aDatabaseWithAllThatWasSeenIsLeftAsItIs() {
+    void databaseThatContainsAllSeenChangesIsUnchanged() {
         Revision newest = put("a", "1");
         SeenChange seen = store.lastSeen().orElseThrow();
         restart();

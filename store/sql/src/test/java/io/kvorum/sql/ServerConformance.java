@@ -25,7 +25,7 @@ abstract class ServerConformance extends OnDatabaseServer {
     }
 
     @Test
-    void compactedRowsGo() {
+    void compactedRowsAreDeleted() {
         Key key = Key.of("/key");
         try (SqlStore store = SqlStore.open(database(), SqlSettings.DEFAULT, InstantSource.system())) {
             for (int i = 0; i < 50; i++) {

@@ -81,7 +81,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void whatOneServerWritesTheOtherSees() throws Exception {
+    void writesOfOneServerAreVisibleToTheOther() throws Exception {
         Store one = open();
         Store two = open();
         StoreCalls first = () -> one;
@@ -97,7 +97,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void idsHaveNoGapsAlsoWhenServersWriteAtOnceAndConflicts() throws Exception {
+    void idsHaveNoGapsDespiteConcurrentWritesAndConflicts() throws Exception {
         Store one = open();
         Store two = open();
         long before = one.readBarrier().value();

@@ -182,7 +182,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void whatAKilledProcessUnpackedIsDeleted() throws IOException {
+    void filesExtractedByAKilledProcessAreDeleted() throws IOException {
         Path library = file.resolveSibling("sqlite-3.50.3.0-2f1d-libsqlitejdbc.so");
         Files.createDirectories(library.getParent());
         Files.createFile(library);

@@ -89,7 +89,7 @@ class TableMaintenanceTest implements StoreCalls {
     }
 
     @Test
-    void aKeyThatK3sGaveATimeToLiveHasAllOfItFromTheStartOn() throws Exception {
+    void keyWithATtlFromK3sGetsItsFullTtlFromStartup() throws Exception {
         store.close();
         try (K3sDatabase k3s = K3sDatabase.open(datastore.file())) {
             k3s.row("/leased", 1, 0, 0, 0, 15, "x", null);
@@ -110,7 +110,7 @@ class TableMaintenanceTest implements StoreCalls {
     }
 
     @Test
-    void compactedRowsGoAlsoWhereK3sHasCountedFar() throws Exception {
+    void compactedRowsAreDeletedDespiteALargeK3sIdGap() throws Exception {
         store.close();
         try (K3sDatabase k3s = K3sDatabase.open(datastore.file())) {
             k3s.row("/old", 1, 0, 0, 0, 0, "x", null);

@@ -138,7 +138,7 @@ class WriterTest implements StoreCalls {
     }
 
     @Test
-    void clientsThatWriteTogetherShareOneQuestionAndOneInsertion() throws Exception {
+    void concurrentWritesShareOneQueryAndOneInsert() throws Exception {
         store.close();
         RecordedFile recorded = new RecordedFile(directory.resolve("recorded.db"));
         store = SqlStore.open(recorded, SqlSettings.DEFAULT, InstantSource.system());
@@ -238,7 +238,7 @@ class WriterTest implements StoreCalls {
     }
 
     @Test
-    void afterASyncThatFailedNothingIsServedUntilTheNextStart() {
+    void nothingIsServedAfterAFailedSyncUntilRestart() {
         store.close();
         SlowDisk disk = new SlowDisk(directory.resolve("broken.db"));
         store = SqlStore.open(disk, SqlSettings.DEFAULT, InstantSource.system());

@@ -27,7 +27,7 @@ class BannedCallsTest {
     }
 
     @Test
-    void theDataModelHasNoClockNoChanceNoThreadsAndNoDisk() {
+    void dataModelUsesNoClockRandomnessThreadsOrDisk() {
         noClasses()
                 .that()
                 .resideInAPackage("io.kvorum.mvcc..")

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class LastingConnections {
     private static final int CALLERS_OF_EACH_PAUSE = 8;
-    /** A browser's connection may wait for minutes; nginx keeps it for a moment after a change. */
+    /** The pauses between requests. A browser's connection may be idle for minutes, but nginx keeps it only briefly after a change. */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofMillis(50), Duration.ofSeconds(1), Duration.ofSeconds(7));
 

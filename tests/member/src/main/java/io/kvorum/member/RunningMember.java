@@ -41,7 +41,7 @@ final class RunningMember implements AutoCloseable {
         this.server = server;
     }
 
-    /** Serves as soon as the log is open; like etcd, it does not wait for a leader. */
+    /** Starts serving as soon as the log is open. Like etcd, it does not wait for a leader. */
     static RunningMember start(MemberFlags flags) {
         DataDirectoryLock lock = DataDirectoryLock.take(flags.dataDir());
         Path directory = flags.dataDir().resolve("member");
@@ -83,7 +83,7 @@ final class RunningMember implements AutoCloseable {
                 return parse(Files.readString(file).strip(), file.toString());
             }
             MemberId id = newId(flags, cluster);
-            // on a full disk there must be no file rather than an empty one
+            // uses a temporary file, so that a full disk does not leave an empty member ID file
             Path fresh = file.resolveSibling("member-id.new");
             Files.writeString(fresh, "%016x%n".formatted(id.value()), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);

@@ -70,7 +70,7 @@ class S3BucketTest {
     }
 
     @Test
-    void aLargeSnapshotIsSentInParts() throws IOException {
+    void largeSnapshotUsesMultipartUpload() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000001", (40 << 20) + 12345);
         long[] last = {0};
 

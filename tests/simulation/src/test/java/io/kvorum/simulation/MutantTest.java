@@ -52,7 +52,7 @@ class MutantTest {
 
     @ParameterizedTest
     @EnumSource(value = Mutant.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void aBrokenMemberIsFoundWithinAFewSeeds(Mutant mutant) {
+    void faultyMemberIsDetectedWithinAFewSeeds(Mutant mutant) {
         Optional<String> rule = Optional.empty();
         for (long seed = 1; seed <= MAX_SEEDS && rule.isEmpty(); seed++) {
             rule = brokenRule(seed, mutant);

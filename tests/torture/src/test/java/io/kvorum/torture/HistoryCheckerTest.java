@@ -36,7 +36,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void anAcknowledgedWriteThatIsLostIsFound() {
+    void lostAcknowledgedWriteIsDetected() {
         happened(5, "b", "v2");
         write("a", "v1", 5);
 
@@ -44,7 +44,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void aReadThatMissesAnAcknowledgedWriteIsFound() {
+    void readThatMissesAnAcknowledgedWriteIsDetected() {
         happened(5, "a", "v1");
         write("a", "v1", 5);
         read("a", null, 0, 4);
@@ -65,7 +65,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void aWriteThatHappensTwiceIsFound() {
+    void duplicatedWriteIsDetected() {
         happened(5, "a", "v1");
         happened(6, "a", "v1");
         unheard("a", "v1");
@@ -74,7 +74,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void aFailedTransactionThatWritesIsFound() {
+    void failedTransactionThatWritesIsDetected() {
         happened(5, "a", "v1");
         var input = new Input(Map.of("a", Optional.of("v0")), Map.of("a", Optional.of("v1")), List.of("a"));
         note("a", false, input, new Echo(5, false, List.of(Optional.of(new Versioned("v1", 5)))));
@@ -91,7 +91,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void watchersThatDisagreeAreFound() {
+    void inconsistentWatchersAreDetected() {
         happened(5, "a", "v1");
         happened(5, "a", "v2");
 
@@ -99,7 +99,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void aPreviousValueThatWasNotThereIsFound() {
+    void previousValueThatNeverExistedIsDetected() {
         happened(5, "a", "v1");
         var previous = Optional.of(new Versioned("v0", 5));
         book.chronicle().told("w", 6, List.of(new Event("a", Optional.of("v2"), 6, previous)), ++clock);

@@ -38,9 +38,7 @@ public final class AdmissionChain implements Admission {
         this.plugins = List.copyOf(plugins);
     }
 
-    /**
-     * @param chance for the names of the volumes that hold tokens
-     */
+    /** @param chance the source of randomness for token volume names */
     public static AdmissionChain standard(
             ClusterObjects objects,
             Authorizer authorizer,
@@ -76,7 +74,7 @@ public final class AdmissionChain implements Admission {
         return new AdmissionChain(Stream.concat(plugins.stream(), last.stream()).toList());
     }
 
-    /** Whatever webhooks have changed is seen by all plugins once more, as upstream does it. */
+    /** Runs the mutating plugins. As upstream, runs all of them again if a webhook changed the object. */
     @Override
     public void change(AdmissionRequest request) {
         plugins.forEach(plugin -> plugin.change(request));

@@ -23,7 +23,7 @@ interface ExtensionApiServer {
 
     Document get(String path, Headers headers, Duration timeout) throws IOException;
 
-    /** The pods of a Service. */
+    /** An extension API server that runs in the pods of a Service. */
     static ExtensionApiServer behind(ServiceRelay relay) {
         return new ExtensionApiServer() {
             @Override
@@ -39,7 +39,7 @@ interface ExtensionApiServer {
         };
     }
 
-    /** A part of this process. */
+    /** An extension API server that runs in this process. */
     static ExtensionApiServer here(Endpoint endpoint) {
         return new ExtensionApiServer() {
             @Override

@@ -20,7 +20,7 @@ record RemoteApi(
         String name, GroupVersion groupVersion, ServiceReference service, long groupPriority, long versionPriority) {
     private static final long USUAL_PRIORITY = 100;
 
-    /** Empty for an APIService of what is served here. */
+    /** Returns empty for a local APIService. */
     static Optional<RemoteApi> of(JsonNode apiService) {
         JsonNode spec = Tree.at(apiService, "spec");
         JsonNode service = Tree.at(spec, "service");

@@ -103,7 +103,7 @@ final class RemoteDocuments implements AutoCloseable {
         return true;
     }
 
-    /** A document that not every server has. */
+    /** Fetches an optional document; returns empty on failure. */
     private Optional<JsonNode> requested(String path) {
         try {
             return Optional.of(document(path));

@@ -23,7 +23,7 @@ public final class Audit implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** @throws io.kvorum.model.OperatorError when the file cannot be written */
+    /** @throws io.kvorum.model.OperatorError if the audit log file cannot be written */
     public static Audit open(AuditArguments arguments, InstantSource clock, PrometheusRegistry metrics) {
         return new Audit(
                 arguments.records() ? arguments.policy() : Policy.NOTHING,

@@ -68,7 +68,7 @@ public final class AuditArguments {
         return format;
     }
 
-    /** @throws OperatorError when it cannot be written */
+    /** @throws OperatorError if the audit log cannot be written */
     OutputStream target(InstantSource clock) {
         String name = path.orElseThrow();
         if (name.equals(STANDARD_OUTPUT)) {

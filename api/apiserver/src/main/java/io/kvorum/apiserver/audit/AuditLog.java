@@ -29,7 +29,7 @@ final class AuditLog implements AutoCloseable {
 
     /** The value of {@code audit-log-mode}: whether a request waits for its event to be written. */
     enum Mode {
-        /** Until its events are written, or it has waited long enough. */
+        /** Waits until the request's events are written or the timeout expires. */
         BLOCKING,
         /** Also waits, and rejects the request if its first event cannot be recorded. */
         BLOCKING_STRICT,

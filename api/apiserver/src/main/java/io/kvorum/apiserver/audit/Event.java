@@ -39,7 +39,7 @@ record Event(
                             copy.isCut());
         }
 
-        /** A missing node for what is no object, such as the log of a container. */
+        /** Returns the decoded body, or a missing node if it is not an object, such as a container log. */
         JsonNode tree() {
             byte[] body = bytes.toByteArray();
             try {
@@ -57,14 +57,14 @@ record Event(
         }
     }
 
-    /** In bytes, roughly. */
+    /** Returns the approximate size in bytes. */
     int size() {
         return 1024
                 + (request == null ? 0 : request.bytes().length())
                 + (response == null ? 0 : response.bytes().length());
     }
 
-    /** The whole event; called once. */
+    /** Builds the complete event. Call it only once. */
     ObjectNode complete() {
         put(REQUEST, recording.level().has(Level.REQUEST) ? request : null);
         JsonNode answer = put(RESPONSE, response);

@@ -16,7 +16,7 @@ enum Format {
             return (JsonMapper.shared().writeValueAsString(event) + "\n").getBytes(StandardCharsets.UTF_8);
         }
     },
-    /** Upstream's earlier one, without objects. */
+    /** Upstream's legacy format, which omits the objects. */
     LEGACY {
         @Override
         byte[] line(ObjectNode event) {

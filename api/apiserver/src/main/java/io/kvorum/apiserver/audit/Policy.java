@@ -30,7 +30,7 @@ record Policy(List<Rule> rules) {
         rules = List.copyOf(rules);
     }
 
-    /** @throws io.kvorum.model.OperatorError that names the file and the fields that are wrong */
+    /** @throws io.kvorum.model.OperatorError if the file is invalid; names the file and the invalid fields */
     static Policy read(Path file) {
         return SettingsFile.read(file, "Policy", VERSIONS, Policy::read);
     }
@@ -48,7 +48,7 @@ record Policy(List<Rule> rules) {
         return new Policy(rules);
     }
 
-    /** Upstream reads such policies too, so there are some in use. */
+    /** Logs and ignores unknown fields. Upstream accepts them too, so existing policies may contain them. */
     private static void passOver(List<ValidationPath> unknown) {
         unknown.forEach(field ->
                 log.atWarn().addKeyValue("field", field.path()).log("ignoring an unknown field in the audit policy"));

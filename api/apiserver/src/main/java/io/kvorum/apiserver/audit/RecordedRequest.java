@@ -88,7 +88,7 @@ public final class RecordedRequest implements AutoCloseable {
         }
     }
 
-    /** The request is over. */
+    /** Records the final event of the request and releases the body copies. */
     @Override
     public void close() {
         if (caller == null) {
@@ -219,7 +219,7 @@ public final class RecordedRequest implements AutoCloseable {
         return status;
     }
 
-    /** Names what is known alone: the header may hold a token without its scheme. */
+    /** Describes the attempted authentication methods. Names only known schemes, because the header may hold a token without a scheme. */
     private String attempts() {
         String sent =
                 exchange.requestHeaders().first("Authorization").orElse("").toLowerCase(Locale.ROOT);

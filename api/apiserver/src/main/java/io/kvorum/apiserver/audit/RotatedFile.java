@@ -57,7 +57,7 @@ final class RotatedFile extends OutputStream {
     private @Nullable OutputStream out;
     private long size;
 
-    /** @throws IOException when it cannot be written */
+    /** @throws IOException if the file cannot be written */
     RotatedFile(Path file, Bounds bounds, InstantSource clock) throws IOException {
         this.file = file.toAbsolutePath();
         this.bounds = bounds;
@@ -83,7 +83,7 @@ final class RotatedFile extends OutputStream {
         write(new byte[] {(byte) next}, 0, 1);
     }
 
-    /** Writes lines; they stay together in one file. */
+    /** Writes the lines to one file; rotation never splits them. */
     @Override
     public void write(byte[] lines, int offset, int length) throws IOException {
         if (size > 0 && size + length > bounds.maxBytes()) {
@@ -161,7 +161,7 @@ final class RotatedFile extends OutputStream {
         }
     }
 
-    /** The latest first. */
+    /** Returns the rotated files, newest first. */
     private List<Kept> kept() throws IOException {
         try (Stream<Path> files = Files.list(file.resolveSibling("."))) {
             return files.flatMap(each ->
@@ -187,7 +187,7 @@ final class RotatedFile extends OutputStream {
         }
     }
 
-    /** A compressed file that is there already is from a stop in between. */
+    /** Compresses a rotated file. An existing compressed file is left over from an interrupted attempt. */
     private static void compress(Path plain) throws IOException {
         Path part = plain.resolveSibling(plain.getFileName() + ".part");
         Files.deleteIfExists(part);

@@ -2,12 +2,12 @@ package io.kvorum.apiserver.audit;
 
 /** The request stage at which an audit event is recorded. */
 enum Stage {
-    /** Before anything is done about it. */
+    /** Recorded before the request is handled. */
     REQUEST_RECEIVED("RequestReceived"),
     /** Only for long-running requests, such as watches, and for unauthenticated requests. */
     RESPONSE_STARTED("ResponseStarted"),
     RESPONSE_COMPLETE("ResponseComplete"),
-    /** Upstream's for a handler that crashes; here such a request completes with 500. */
+    /** Upstream's stage for a handler panic. In Kvorum, such a request completes with status 500. */
     PANIC("Panic");
 
     private final String text;

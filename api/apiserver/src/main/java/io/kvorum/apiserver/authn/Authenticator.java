@@ -54,7 +54,7 @@ public final class Authenticator implements AutoCloseable {
         return new AuthenticatedRequest(known.request(), other, known.notes());
     }
 
-    /** @param audiences empty for the API server's own */
+    /** @param audiences the accepted audiences; empty for the API server's own */
     public TokenResult check(String token, List<String> audiences) {
         List<String> wanted = audiences.isEmpty() ? config.apiAudiences() : audiences;
         List<String> reasons = new ArrayList<>();

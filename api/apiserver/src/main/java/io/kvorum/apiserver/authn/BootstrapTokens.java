@@ -70,7 +70,7 @@ final class BootstrapTokens implements TokenAuthenticator {
                         new TokenResult.Known(new Caller("system:bootstrap:" + id, "", groups, Map.of()), List.of()));
     }
 
-    /** A time that cannot be read has passed. */
+    /** Returns true if the time has passed or cannot be parsed. */
     private boolean isExpired(String expiration) {
         try {
             return !expiration.isEmpty()

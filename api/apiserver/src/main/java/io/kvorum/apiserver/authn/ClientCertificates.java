@@ -15,7 +15,7 @@ import javax.net.ssl.X509TrustManager;
 
 /** Authenticates client certificates: the common name is the user, and each organization is a group. Thread-safe. */
 final class ClientCertificates {
-    /** A chain once found good stays so for a while: checking costs more than all else a small request does. */
+    /** How long a verified chain is cached. Verification costs more than the rest of a small request. */
     private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
     private final X509TrustManager trust;

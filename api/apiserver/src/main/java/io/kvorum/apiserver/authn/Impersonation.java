@@ -81,7 +81,7 @@ final class Impersonation {
         return groups;
     }
 
-    /** Namespace and name of a service account; nothing for other users. */
+    /** Returns the namespace and name of a service account; empty for other users. */
     static String[] account(String user) {
         String[] parts = user.startsWith(SERVICE_ACCOUNT_PREFIX)
                 ? user.substring(SERVICE_ACCOUNT_PREFIX.length()).split(":", -1)

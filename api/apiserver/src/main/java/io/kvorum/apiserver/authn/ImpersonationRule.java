@@ -13,7 +13,7 @@ public interface ImpersonationRule {
      */
     record Part(String group, String resource, String subresource, String namespace, String name) {}
 
-    /** @throws io.kvorum.apimachinery.status.ApiException 403 when it may not {@code impersonate} that */
+    /** @throws io.kvorum.apimachinery.status.ApiException 403 if the caller lacks the {@code impersonate} permission for the part */
     void require(Caller caller, Part part);
 
     boolean allows(Caller caller, String verb, Part part);

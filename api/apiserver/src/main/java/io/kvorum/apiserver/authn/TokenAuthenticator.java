@@ -6,8 +6,8 @@ import java.util.Optional;
 /** Authenticates one type of bearer token. Thread-safe. */
 public interface TokenAuthenticator extends AutoCloseable {
     /**
-     * @param audiences for one of which the token must be, if its sort is for any in particular
-     * @return empty for a token of another sort
+     * @param audiences the token must match one of these, if its type has audiences
+     * @return empty for a token of another type
      */
     Optional<TokenResult> check(String token, List<String> audiences);
 

@@ -20,7 +20,7 @@ public sealed interface Access {
             this(verb, group, resource, subresource, namespace, name, "");
         }
 
-        /** As rules and messages name it, such as {@code pods/log}. */
+        /** Returns the resource as rules and messages name it, such as {@code pods/log}. */
         public String qualified() {
             return subresource.isEmpty() ? resource : resource + "/" + subresource;
         }

@@ -23,19 +23,19 @@ public final class AccessReviews {
         this.authorizer = authorizer;
     }
 
-    /** A SelfSubjectAccessReview: may I? */
+    /** Evaluates a SelfSubjectAccessReview. */
     public ObjectNode self(Caller caller, ObjectNode review) {
         AccessReviewRules.checkSelf(review);
         return answer(caller, review);
     }
 
-    /** A SubjectAccessReview: may they? */
+    /** Evaluates a SubjectAccessReview. */
     public ObjectNode other(ObjectNode review) {
         AccessReviewRules.check(review);
         return answer(subject(review.path("spec")), review);
     }
 
-    /** A LocalSubjectAccessReview: may they, in this namespace? */
+    /** Evaluates a LocalSubjectAccessReview. */
     public ObjectNode local(String namespace, ObjectNode review) {
         String named = text(review.path("metadata"), "namespace");
         if (!named.isEmpty() && !named.equals(namespace)) {
@@ -47,7 +47,7 @@ public final class AccessReviews {
         return answer(subject(review.path("spec")), review);
     }
 
-    /** A SelfSubjectRulesReview: what may I do in this namespace? */
+    /** Evaluates a SelfSubjectRulesReview. */
     public ObjectNode rules(Caller caller, ObjectNode review) {
         String namespace = review.path("spec").path("namespace").asString("");
         if (namespace.isEmpty()) {
@@ -96,7 +96,7 @@ public final class AccessReviews {
                 : new ToPath(text(path, "verb"), text(path, "path"));
     }
 
-    /** As in a URL; the requirements count where both forms are given. */
+    /** Returns the selector in query string form. If both forms are given, the requirements take precedence. */
     private static String fieldSelector(JsonNode selector) {
         List<String> terms = new ArrayList<>();
         for (JsonNode requirement : selector.path("requirements")) {

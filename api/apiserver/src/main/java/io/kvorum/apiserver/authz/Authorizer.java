@@ -38,7 +38,7 @@ public final class Authorizer implements AutoCloseable {
     private final NodeAuthorizer nodeAuthorizer;
     private final ClusterObjects objects;
 
-    /** @param nodeRules what every node may do whatever runs on it */
+    /** @param nodeRules the permissions of every node, regardless of its pods */
     public Authorizer(ClusterObjects objects, List<PolicyRule> nodeRules) {
         this.objects = objects;
         this.nodeAuthorizer = new NodeAuthorizer(nodes, objects, nodeRules);
@@ -54,7 +54,7 @@ public final class Authorizer implements AutoCloseable {
         return rbac.isSynced() && nodes.isSynced();
     }
 
-    /** @throws ApiException 403 */
+    /** @throws ApiException 403 if the request is not allowed */
     public Authorized authorize(Authenticated authenticated, QueryParameters query) {
         Access access = access(authenticated.request(), query);
         Decision decision = decide(authenticated.caller(), access);
@@ -91,7 +91,7 @@ public final class Authorizer implements AutoCloseable {
                 });
     }
 
-    /** @throws ApiException 403 */
+    /** @throws ApiException 403 if the access is not allowed */
     public void require(Caller caller, ToResource access) {
         if (decide(caller, access) instanceof Rejected rejected) {
             throw forbidden(
@@ -117,7 +117,7 @@ public final class Authorizer implements AutoCloseable {
         return byRbac;
     }
 
-    /** Everything RBAC lets the caller do in a namespace, for SelfSubjectRulesReview and escalation checks. */
+    /** Returns the caller's RBAC rules in a namespace, for SelfSubjectRulesReview and escalation checks. */
     public List<PolicyRule> rulesFor(Caller caller, String namespace) {
         List<PolicyRule> byRbac = rbac.policy().rulesFor(caller, namespace);
         return caller.isIn(ADMINISTRATORS)
@@ -125,7 +125,7 @@ public final class Authorizer implements AutoCloseable {
                 : byRbac;
     }
 
-    /** The rules of a role; empty when there is no such role. */
+    /** Returns the rules of a role; empty if the role does not exist. */
     public Optional<List<PolicyRule>> rulesOf(String namespace, boolean isClusterRole, String role) {
         return rbac.policy().rules(new RoleBinding(namespace, "", List.of(), isClusterRole, role));
     }

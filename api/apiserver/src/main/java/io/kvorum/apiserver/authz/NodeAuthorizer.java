@@ -21,14 +21,14 @@ final class NodeAuthorizer {
     private final ClusterObjects objects;
     private final List<PolicyRule> rules;
 
-    /** @param rules what every node may do whatever runs on it */
+    /** @param rules the permissions of every node, regardless of its pods */
     NodeAuthorizer(NodeGraph feed, ClusterObjects objects, List<PolicyRule> rules) {
         this.feed = feed;
         this.objects = objects;
         this.rules = List.copyOf(rules);
     }
 
-    /** The node's name when the caller is one. */
+    /** Returns the node name if the caller is a node. */
     static Optional<String> nodeName(Caller caller) {
         return caller.isIn("system:nodes") && caller.user().startsWith(PREFIX)
                 ? Optional.of(caller.user().substring(PREFIX.length())).filter(name -> !name.isEmpty())
@@ -170,7 +170,7 @@ final class NodeAuthorizer {
         return own(node, to, "can only access node lease with the same name as the requesting node");
     }
 
-    /** A create carries its name in the body, which NodeRestriction checks. */
+    /** Authorizes access to the node's own object. A create request has the name in its body, which NodeRestriction checks. */
     private static Decision own(String node, ToResource to, String otherwise) {
         boolean isVerb = List.of("get", "create", "update", "patch", "delete").contains(to.verb());
         boolean isName = to.name().equals(node)

@@ -27,7 +27,7 @@ final class NodeGraph implements ClusterObjects.Listener, AutoCloseable {
         return current != null && current.isSynced();
     }
 
-    /** Whether a pod on the node refers to the object. */
+    /** Returns true if a pod on the node references the object. */
     boolean needs(String node, String resource, String namespace, String name) {
         return podsByNode.getOrDefault(node, Map.of()).values().stream()
                 .anyMatch(pod ->

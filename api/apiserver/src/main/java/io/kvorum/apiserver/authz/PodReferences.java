@@ -69,7 +69,7 @@ public record PodReferences(
         addDriverSecrets(volume);
     }
 
-    /** Drivers name their secrets in different fields; a volume knows exactly one driver. */
+    /** Adds the secrets of the volume's driver. A volume has exactly one driver, and the field names differ by driver. */
     private void addDriverSecrets(JsonNode volume) {
         for (var driver : volume.properties()) {
             add(secrets, driver.getValue().path("secretRef").path("name"));

@@ -122,7 +122,7 @@ public record PolicyRule(
         return verbs.size() + apiGroups.size() + resources.size() + resourceNames.size() + nonResourceUrls.size();
     }
 
-    /** Whether this rule alone allows all that an atom does. */
+    /** Returns true if this rule alone allows everything that the given atomic rule allows. */
     boolean covers(PolicyRule atom) {
         if (!holds(verbs, atom.verbs.getFirst())) {
             return false;

@@ -56,7 +56,7 @@ final class RbacPolicy {
         return new Rejected(missing.isEmpty() ? "" : "RBAC: " + oneOrMore(missing));
     }
 
-    /** Everything the caller may do in a namespace (or, when empty, in the cluster as a whole). */
+    /** Returns the caller's rules in a namespace, or the cluster-wide rules if the namespace is empty. */
     List<PolicyRule> rulesFor(Caller caller, String namespace) {
         List<PolicyRule> all = new ArrayList<>();
         for (RoleBinding binding : bindings(namespace)) {
@@ -67,7 +67,7 @@ final class RbacPolicy {
         return all;
     }
 
-    /** The rules of the role a binding refers to; empty when there is no such role. */
+    /** Returns the rules of the binding's role; empty if the role does not exist. */
     Optional<List<PolicyRule>> rules(RoleBinding binding) {
         return Optional.ofNullable(
                 binding.isClusterRole()

@@ -82,7 +82,7 @@ final class RbacWatcher implements AutoCloseable {
         return new RbacPolicy(roles, aggregated, clusterBindings.values(), bindings);
     }
 
-    /** A role that aggregates others has their rules too, whether or not a controller has written them down already. */
+    /** Returns the role's rules, including aggregated rules that the controller has not written yet. */
     private List<PolicyRule> rules(ObjectNode role) {
         Map<String, ObjectNode> aggregated = new LinkedHashMap<>();
         aggregate(role, aggregated);

@@ -34,7 +34,7 @@ public final class Bootstrap implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration UPKEEP_EVERY = Duration.ofSeconds(10);
-    /** Each object is a question to the other servers, or a write: so many share a round. */
+    /** The number of concurrent workers. Each object needs a quorum read or a write, and concurrent requests share a round trip. */
     private static final int AT_ONCE = 8;
 
     private final Registry registry;
@@ -65,7 +65,7 @@ public final class Bootstrap implements AutoCloseable {
         return done.getCount() == 0;
     }
 
-    /** @return false when they are not there in time */
+    /** @return false if the objects do not exist by the deadline */
     public boolean awaitDone(Duration deadline) throws InterruptedException {
         return done.await(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -175,7 +175,7 @@ public final class Bootstrap implements AutoCloseable {
         createUnlessThere(BootstrapObjects.tokenTracking(clock.instant()));
     }
 
-    /** Everything but metadata is as given. */
+    /** Creates the object, or resets everything except its metadata to the desired state. */
     private void ensureSame(Entry entry) {
         if (!createUnlessThere(entry)) {
             update(entry, current -> {
@@ -188,7 +188,7 @@ public final class Bootstrap implements AutoCloseable {
         }
     }
 
-    /** @return false when there was one already */
+    /** @return false if the object already existed */
     private boolean createUnlessThere(Entry entry) {
         if (exists(() -> registry.get(path(entry)))) {
             return false;

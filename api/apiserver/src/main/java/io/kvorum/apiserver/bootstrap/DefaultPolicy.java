@@ -33,7 +33,7 @@ public final class DefaultPolicy {
                 .toList();
     }
 
-    /** Adds what the current object lacks of the wanted one; what is more than wanted stays. */
+    /** Adds the missing parts of the desired object to the current one, and keeps any extras. */
     static ObjectNode reconciled(ObjectNode current, ObjectNode wanted) {
         ObjectNode merged = current.deepCopy();
         if (current.path("metadata")

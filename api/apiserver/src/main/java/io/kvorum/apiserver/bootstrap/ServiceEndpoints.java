@@ -16,7 +16,7 @@ final class ServiceEndpoints {
 
     private ServiceEndpoints() {}
 
-    /** @param addresses of the API servers, sorted; not empty */
+    /** @param addresses the sorted API server addresses; not empty */
     static List<Entry> of(List<String> addresses, int port) {
         return List.of(
                 new Entry(KnownResources.ENDPOINTS, apiServers(addresses, port)),
@@ -30,7 +30,7 @@ final class ServiceEndpoints {
 
     private static ObjectNode apiServers(List<String> addresses, int port) {
         ObjectNode endpoints = endpoints(NAMESPACE, NAME, addresses, "https", port);
-        // The slice is kept here as well, so the mirroring controller must not make a second one.
+        // The API server also maintains the EndpointSlice, so the mirroring controller must not create another.
         endpoints
                 .withObjectProperty("metadata")
                 .putObject("labels")

@@ -8,7 +8,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Reads stored objects, from the local replica if necessary. The returned trees may be shared and must not be modified. Thread-safe. */
 public interface ClusterObjects {
-    /** @param namespace empty for a cluster-wide kind */
+    /** @param namespace empty for a cluster-scoped kind */
     Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name);
 
     /**
@@ -18,7 +18,7 @@ public interface ClusterObjects {
      */
     List<ObjectNode> list(GroupVersionResource resource, String namespace);
 
-    /** Keeps the listener up to date until closed, starting with everything there is. */
+    /** Sends the listener all existing objects, then every change until closed. */
     Following follow(GroupVersionResource resource, Listener listener);
 
     /** Receives the objects of one kind, from one thread at a time. */

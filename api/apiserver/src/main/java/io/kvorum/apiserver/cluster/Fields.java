@@ -24,7 +24,7 @@ public final class Fields {
         return object.path("metadata").hasNonNull("deletionTimestamp");
     }
 
-    /** The strings of a list; none for a field that is missing. */
+    /** Returns the strings in a list; empty if the field is missing. */
     public static List<String> strings(JsonNode list) {
         List<String> strings = new ArrayList<>();
         list.forEach(each -> strings.add(each.asString("")));

@@ -8,7 +8,7 @@ import java.util.Optional;
 final class AggregatedRequest {
     private AggregatedRequest() {}
 
-    /** The version of apidiscovery.k8s.io; empty for a client that wants the older documents. */
+    /** Returns the requested version of apidiscovery.k8s.io; empty if the client requests legacy discovery. */
     static Optional<String> wantedVersion(Exchange exchange) {
         String accept = String.join(",", exchange.requestHeaders().all("Accept"));
         for (MediaType wanted : MediaType.parseAccept(accept)) {

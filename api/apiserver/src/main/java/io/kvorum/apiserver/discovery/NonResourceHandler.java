@@ -55,7 +55,7 @@ public final class NonResourceHandler {
     private final HealthPage healthy;
     private final HealthIndicators indicators;
 
-    /** @param externalAddress host and port by which clients reach the API, such as {@code 10.0.0.1:6443} */
+    /** @param externalAddress the host and port at which clients reach the API, such as {@code 10.0.0.1:6443} */
     public NonResourceHandler(
             VersionInfo version,
             Catalogue catalogue,

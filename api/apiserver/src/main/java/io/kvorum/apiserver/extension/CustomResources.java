@@ -60,7 +60,7 @@ public final class CustomResources implements AutoCloseable {
     private final Thread worker = Thread.ofVirtual().name("custom-resources").unstarted(this::run);
     private ClusterObjects.@Nullable Following following;
 
-    /** @param converters for the webhooks that convert custom resources alone */
+    /** @param converters the webhook clients, used only for custom resource conversion */
     public CustomResources(Registry registry, ClusterObjects objects, InstantSource clock, WebhookCalls converters) {
         this.converters = converters;
         this.registry = registry;
@@ -142,7 +142,7 @@ public final class CustomResources implements AutoCloseable {
         }
     }
 
-    /** @return false when something must be tried again though no definition changes */
+    /** @return false if a retry is needed even if no CRD changes */
     private boolean settle() {
         List<Definition> all;
         synchronized (definitions) {
@@ -263,7 +263,7 @@ public final class CustomResources implements AutoCloseable {
         return isEmpty;
     }
 
-    /** @return whether nothing is left, which finalizers can prevent */
+    /** @return true if no objects remain; finalizers can delay deletion */
     private boolean deleteAll(ResourceType type) {
         ObjectList all = registry.list(type, ListOptions.ALL);
         registry.delete(type, all, true, DeleteOptions.PLAIN, () -> WriteOptions.PLAIN);

@@ -133,7 +133,7 @@ final class FlowControlReconciler implements AutoCloseable {
         return new ObjectPath(type, "", Fields.name(object));
     }
 
-    /** The current object with the wanted spec, unless administrators control it. */
+    /** Returns the current object with the desired spec, unless administrators manage the spec. */
     private static ObjectNode kept(ObjectNode current, ObjectNode wanted) {
         ObjectNode next = current.deepCopy();
         boolean isOurs = isOurs(current);

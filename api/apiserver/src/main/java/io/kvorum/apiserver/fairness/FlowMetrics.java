@@ -18,7 +18,7 @@ final class FlowMetrics {
     private final Counter dispatched;
     private final Counter rejected;
 
-    /** @param levels that there are now */
+    /** @param levels the current priority levels */
     FlowMetrics(PrometheusRegistry registry, Seats seats, Supplier<Collection<LevelSettings>> levels) {
         this.inFlight = Gauge.builder()
                 .name("apiserver_current_inflight_requests")
@@ -71,7 +71,7 @@ final class FlowMetrics {
         return READING.contains(request.verb()) ? "readOnly" : "mutating";
     }
 
-    /** @param change how many more wait now, such as -1 */
+    /** @param change the change in the number of queued requests, such as -1 */
     void waiting(FlowConfiguration.Match match, int change) {
         waiting.labelValues(match.level().name(), match.schema().name()).inc(change);
     }

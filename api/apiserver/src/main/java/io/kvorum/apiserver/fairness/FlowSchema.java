@@ -48,7 +48,7 @@ record FlowSchema(
         return rules.stream().anyMatch(rule -> rule.matches(request, caller));
     }
 
-    /** Requests with the same name share their flow. */
+    /** Returns the flow name. Requests with the same flow name belong to one flow. */
     String flow(RequestInfo request, Caller caller) {
         return name
                 + "/"

@@ -42,7 +42,7 @@ public final class PriorityAndFairness implements AutoCloseable {
                 new FlowMetrics(metrics, seats, () -> feed.current().levels().values());
     }
 
-    /** Follows the cluster's objects and keeps those that every cluster has. */
+    /** Starts watching the flow control objects and reconciling the default ones. */
     public void start() {
         feed.start();
         upkeep.start();

@@ -16,7 +16,7 @@ final class PriorityLevel {
         this.settings = settings;
     }
 
-    /** @param totalShares of all levels */
+    /** @param totalShares the sum of the shares of all priority levels */
     void configure(LevelSettings now, int totalSeats, long totalShares) {
         settings = now;
         nominal = totalShares == 0 ? 0 : (int) Math.ceilDiv(totalSeats * now.shares(), totalShares);
@@ -42,7 +42,7 @@ final class PriorityLevel {
         return waiting;
     }
 
-    /** The seats that are out of other levels' reach: those in use, and those never lent. */
+    /** Returns the number of seats that other levels cannot borrow: those in use and those that are not lendable. */
     int held() {
         return Math.max(reserved, inUse);
     }

@@ -16,7 +16,7 @@ final class RequestCost {
         this.registry = registry;
     }
 
-    /** @param nominal the seats of the level */
+    /** @param nominal the nominal seats of the priority level */
     int seats(RequestInfo request, QueryParameters query, int nominal) {
         boolean readsMany = request.verb().equals("list") || (request.verb().equals("watch") && sendsObjects(query));
         if (!readsMany || !request.name().isEmpty() || request.resource() == null) {

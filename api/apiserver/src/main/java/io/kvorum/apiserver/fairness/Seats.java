@@ -47,7 +47,7 @@ final class Seats {
         }
     }
 
-    /** Waits for seats if need be. */
+    /** Acquires seats, waiting if necessary. */
     Outcome take(LevelSettings settings, Ticket ticket, Duration timeout) throws InterruptedException {
         lock.lock();
         try {
@@ -132,7 +132,7 @@ final class Seats {
         return levels.computeIfAbsent(settings.name(), any -> new PriorityLevel(settings));
     }
 
-    /** Seats that no level uses or keeps for itself. */
+    /** Returns the number of seats that no level uses or reserves. */
     private int free() {
         int free = total;
         for (PriorityLevel level : levels.values()) {

@@ -28,7 +28,7 @@ final class WaitingRequests {
         }
     }
 
-    /** In the order in which they were last served; idle ones are forgotten. */
+    /** The flows, in the order in which they were last served. Idle flows are removed. */
     private final Map<String, Flow> flows = new LinkedHashMap<>();
 
     private int size;
@@ -47,7 +47,7 @@ final class WaitingRequests {
         size++;
     }
 
-    /** @return false when it does not wait any more */
+    /** @return false if the request is no longer queued */
     boolean remove(Ticket ticket) {
         Flow flow = flows.get(ticket.flow());
         boolean wasThere = flow != null && flow.waiting.remove(ticket);
@@ -70,7 +70,7 @@ final class WaitingRequests {
         return fewest == null ? null : fewest.waiting.peek();
     }
 
-    /** Counts the seats that a request of the flow uses from now on. */
+    /** Adds a request's seats to the flow's usage. */
     void use(String name, int seats) {
         Flow flow = flows.remove(name);
         Flow served = flow == null ? new Flow() : flow;

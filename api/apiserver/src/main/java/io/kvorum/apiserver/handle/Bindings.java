@@ -37,7 +37,7 @@ final class Bindings {
         this.clock = clock;
     }
 
-    /** @param nameInUrl empty when the binding itself names the pod */
+    /** @param nameInUrl the pod name in the URL; empty if only the Binding names the pod */
     void bind(ResourceRequest call, String nameInUrl) throws IOException {
         ObjectNode binding = bodies.object(call, BODY);
         String name = Tree.text(binding, "metadata", "name");

@@ -29,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 record ResourceRequest(
         Authorized request, Exchange exchange, ResourceType type, Kind kind, Admission admission, Reservations memory) {
 
-    /** Carries the term of our own controllers and scheduler. */
+    /** The header that carries the leadership term of the built-in controllers and scheduler. */
     private static final String TERM_HEADER = "Kvorum-Term";
 
     private static final String ACCOUNT_PREFIX = "system:serviceaccount:";
@@ -40,7 +40,7 @@ record ResourceRequest(
         return request.request();
     }
 
-    /** Empty for a cluster-wide kind. */
+    /** Returns the namespace; empty for a cluster-scoped kind. */
     String namespace() {
         return type.isNamespaced() ? info().namespace() : "";
     }

@@ -54,7 +54,7 @@ final class ResponseWriter {
         }
     }
 
-    /** An object that is not stored in this form, such as a Scale. */
+    /** Writes an object that is not stored in this form, such as a Scale. */
     void tree(ResourceRequest call, int code, ObjectNode object) throws IOException {
         NegotiatedFormat accepted = call.accepted();
         if (accepted.representation() == Representation.METADATA_LIST) {

@@ -67,7 +67,7 @@ final class Subresources {
         }
     }
 
-    /** A Binding posted to its own resource names its pod in its metadata. */
+    /** Handles a POST to the bindings resource, where the Binding's metadata names the pod. */
     void bind(ResourceRequest call) throws IOException {
         bindings.bind(call, "");
     }

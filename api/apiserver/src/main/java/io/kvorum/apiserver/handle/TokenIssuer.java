@@ -7,8 +7,8 @@ import tools.jackson.databind.node.ObjectNode;
 @FunctionalInterface
 public interface TokenIssuer {
     /**
-     * @param serviceAccount as stored
-     * @param tokenRequest the body, which is the issuer's to change
+     * @param serviceAccount the stored ServiceAccount
+     * @param tokenRequest the request body, which the issuer may modify
      * @return the TokenRequest with its status
      */
     ObjectNode issue(Authorized request, ObjectNode serviceAccount, ObjectNode tokenRequest);

@@ -81,7 +81,7 @@ final class WriteHandler {
         change(call, WriteScope.OBJECT);
     }
 
-    /** A PUT or PATCH of the whole object's form that changes only one part of it. */
+    /** Handles a PUT or PATCH that addresses the whole object but changes only the given part. */
     void change(ResourceRequest call, WriteScope part) throws IOException {
         if (call.info().verb().equals("update")) {
             answers.object(call, 200, replace(call, part, bodies.object(call)));

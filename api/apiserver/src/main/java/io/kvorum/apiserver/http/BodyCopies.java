@@ -19,7 +19,7 @@ public final class BodyCopies {
         this.left = new AtomicLong(maxBytes);
     }
 
-    /** @param most bytes of this body */
+    /** @param most the maximum number of bytes to copy from this body */
     public Copy begin(int most) {
         return new Copy(most);
     }
@@ -92,7 +92,7 @@ public final class BodyCopies {
             }
         }
 
-        /** Whether the body was too long; the copy is empty then. */
+        /** Returns true if the body exceeded the limit, in which case the copy is empty. */
         public boolean isCut() {
             return isCut;
         }

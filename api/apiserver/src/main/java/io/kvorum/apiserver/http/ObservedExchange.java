@@ -28,12 +28,12 @@ public final class ObservedExchange implements Exchange {
         this.inner = inner;
     }
 
-    /** 0 before there is one. */
+    /** Returns the response status, or 0 if none has been sent. */
     public int status() {
         return status;
     }
 
-    /** Adds what must happen before the connection is used for something else, which may last for hours. */
+    /** Registers an action to run before a protocol upgrade, after which the connection may stay open for hours. */
     public void whenUpgraded(Runnable act) {
         uponUpgrade.add(act);
     }

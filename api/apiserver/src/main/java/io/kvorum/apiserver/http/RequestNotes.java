@@ -9,7 +9,7 @@ public final class RequestNotes {
     private final SortedMap<String, String> annotations = new TreeMap<>();
     private String objectName = "";
 
-    /** @param key such as {@code authorization.k8s.io/decision}; a later value replaces an earlier one */
+    /** @param key the annotation key, such as {@code authorization.k8s.io/decision}; a later value replaces an earlier one */
     public void annotate(String key, String value) {
         annotations.put(key, value);
     }

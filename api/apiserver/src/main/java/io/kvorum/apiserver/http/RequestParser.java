@@ -15,12 +15,12 @@ public final class RequestParser {
 
     private RequestParser() {}
 
-    /** @throws ApiException 400 when the URL breaks off after a special verb */
+    /** @throws ApiException 400 if the path ends after a special verb */
     public static RequestInfo parse(Exchange exchange) {
         return parse(exchange.method(), exchange.path(), exchange.query());
     }
 
-    /** @throws ApiException 400 when the URL breaks off after a special verb */
+    /** @throws ApiException 400 if the path ends after a special verb */
     public static RequestInfo parse(String method, String path, QueryParameters query) {
         List<String> parts = split(path);
         boolean isCore = parts.size() >= 3 && parts.getFirst().equals("api");

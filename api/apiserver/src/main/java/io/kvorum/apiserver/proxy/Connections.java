@@ -56,7 +56,7 @@ public final class Connections {
         this.relay = new Relay(kubeletTls);
     }
 
-    /** Log, exec, attach and port-forward of a pod. */
+    /** Handles a log, exec, attach or port-forward request for a pod. */
     public void connect(Authorized request, Exchange exchange, ObjectNode pod) throws IOException {
         String node = pod.path("spec").path("nodeName").asString("");
         String subresource = request.request().subresource();
@@ -105,7 +105,7 @@ public final class Connections {
         }
     }
 
-    /** The kubelet calls them {@code port}. */
+    /** Returns the requested ports for the kubelet, which names the parameter {@code port}. */
     private static String ports(Exchange exchange) {
         StringBuilder query = new StringBuilder();
         Stream.of("ports", "port")

@@ -11,8 +11,8 @@ final class ContainerChoice {
     private ContainerChoice() {}
 
     /**
-     * @param wanted empty when the caller named none
-     * @throws ApiException 400 with the names to choose from
+     * @param wanted the requested container name; empty if none
+     * @throws ApiException 400 that lists the valid container names
      */
     static String of(JsonNode pod, String wanted) {
         List<String> containers = names(pod, "containers");

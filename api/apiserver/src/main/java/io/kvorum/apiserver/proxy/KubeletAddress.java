@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * if a tunnel exists, and a failure is cached briefly. Thread-safe.
  */
 final class KubeletAddress {
-    /** K3s's preference. */
+    /** The address types in the order that K3s prefers. */
     private static final String[] PREFERRED = {"InternalIP", "ExternalIP", "Hostname"};
 
     private static final int DEFAULT_PORT = 10250;

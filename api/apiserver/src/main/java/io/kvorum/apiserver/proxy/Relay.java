@@ -167,7 +167,7 @@ final class Relay {
         pump(body, out);
     }
 
-    /** Exec, attach, port-forward and what else leaves HTTP behind. */
+    /** Proxies a request that upgrades the connection, such as exec, attach or port-forward. */
     void upgrade(Exchange exchange, Backend backend) throws IOException {
         if (exchange.requestHeaders().first("Upgrade").isEmpty()) {
             throw ApiException.badRequest("Upgrade request required");
@@ -177,7 +177,7 @@ final class Relay {
         }
     }
 
-    /** Byte by byte, in both directions, once the backend has agreed. */
+    /** Copies bytes in both directions after the backend has accepted the upgrade. */
     static void upgrade(Exchange exchange, UpgradedConnection connection, Headers headers) throws IOException {
         connection.request(exchange, headers);
         ResponseHead head = connection.readHead();

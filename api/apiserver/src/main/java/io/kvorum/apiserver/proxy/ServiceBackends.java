@@ -49,7 +49,7 @@ public final class ServiceBackends implements AutoCloseable {
 
     private final ClusterObjects objects;
     private final RandomGenerator chance;
-    /** By namespace, then by name. */
+    /** The EndpointSlices by namespace, then by name. */
     private final Map<String, Map<String, Slice>> slices = new ConcurrentHashMap<>();
 
     private final CountDownLatch known = new CountDownLatch(1);
@@ -155,7 +155,7 @@ public final class ServiceBackends implements AutoCloseable {
         }
     }
 
-    /** By number or by name; the only port when none is named. */
+    /** Returns the name of the Service port with the given number or name, or of the only port if none is given. */
     private static String portName(JsonNode service, String wanted) {
         JsonNode ports = service.path("spec").path("ports");
         for (JsonNode port : ports) {

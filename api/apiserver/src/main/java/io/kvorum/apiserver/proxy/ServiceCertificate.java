@@ -16,7 +16,7 @@ final class ServiceCertificate extends X509ExtendedTrustManager {
     private final X509TrustManager authorities;
     private final String serverName;
 
-    /** @param serverName such as {@code metrics-server.kube-system.svc} */
+    /** @param serverName the Service's DNS name, such as {@code metrics-server.kube-system.svc} */
     ServiceCertificate(X509TrustManager authorities, String serverName) {
         this.authorities = authorities;
         this.serverName = serverName;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** The pods of one Service that the API server calls. A pod that failed recently is tried last. Thread-safe. */
 public final class ServicePods {
-    /** More than a lost first packet costs, so that a pod on a node that went down is passed over in time for another. */
+    /** Long enough to retransmit a lost SYN, and short enough to try another pod if a node is down. */
     public static final Duration CONNECT_DEADLINE = Duration.ofSeconds(3);
 
     private static final Duration LEFT_ALONE = Duration.ofSeconds(2);
@@ -29,7 +29,7 @@ public final class ServicePods {
     /** Only for existing pods. */
     private final Map<InetSocketAddress, Failure> failures = new ConcurrentHashMap<>();
 
-    /** @param port the Service's, not its pods' */
+    /** @param port the Service port, not the target port */
     public ServicePods(String namespace, String name, int port, ServiceBackends backends) {
         this.namespace = namespace;
         this.name = name;

@@ -32,7 +32,7 @@ public record ServiceReference(String namespace, String name, int port, Proof pr
         return new ServiceReference(namespace, name, port, other);
     }
 
-    /** The name that its certificate is for. */
+    /** Returns the DNS name that the Service's certificate must match. */
     String serverName() {
         return name + "." + namespace + ".svc";
     }

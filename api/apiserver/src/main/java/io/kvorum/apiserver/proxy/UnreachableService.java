@@ -11,7 +11,7 @@ public final class UnreachableService extends IOException {
         this.reason = reason;
     }
 
-    /** In words for the caller. */
+    /** Returns the reason to report to the client. */
     public String reason() {
         return reason;
     }

@@ -187,7 +187,7 @@ final class UpgradedConnection implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException alreadyGone) {
-            // Nothing more can be lost with it.
+            // The connection is being discarded, so the error is harmless.
         }
     }
 }

@@ -32,7 +32,7 @@ final class WebSocketTranslator {
     private static final int STDERR = 2;
     private static final int ERROR = 3;
     private static final int RESIZE = 4;
-    /** Its messages name a channel that is over. */
+    /** The control channel whose messages name a channel to close. */
     private static final int END = 255;
 
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
@@ -77,7 +77,7 @@ final class WebSocketTranslator {
         try {
             for (SpdyStream stream : towardsCaller) {
                 while (!stream.awaitEnd(1, TimeUnit.HOURS)) {
-                    // A command may run for as long as it likes.
+                    // Commands have no time limit.
                 }
             }
             caller.sayGoodbye(WebSocket.NORMAL);

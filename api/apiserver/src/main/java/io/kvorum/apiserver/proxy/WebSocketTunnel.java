@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /** Tunnels another protocol through WebSocket messages. Supports one reader and one writer; any thread may close it. */
 final class WebSocketTunnel implements Exchange.Duplex {
-    /** A port-forward in SPDY, as clients put it into a websocket. */
+    /** The subprotocol for SPDY port forwarding tunnelled over a WebSocket. */
     static final String PROTOCOL = "SPDY/3.1+portforward.k8s.io";
     /** The same protocol towards the kubelet, without the WebSocket. */
     static final String STREAMS = "portforward.k8s.io";

@@ -25,7 +25,7 @@ public record Arguments(Map<String, String> values) {
         return values.keySet().stream().filter(name -> text(name).isPresent());
     }
 
-    /** Empty when it is not given, or given as an empty text, as upstream sees it. */
+    /** Returns the argument's value; empty if it is unset or, as upstream, an empty string. */
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name)).filter(text -> !text.isEmpty());
     }

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.JsonNodeType;
  * @param place the field path, for messages
  */
 public record Section(JsonNode node, ValidationPath place, ValidationErrors problems) {
-    /** Complains of all other fields, which are misspelt or from another release. */
+    /** Reports all other fields as unknown; they are misspelt or from another release. */
     public Section with(String... fields) {
         beside(fields).forEach(other -> problems.forbidden(other, "unknown field"));
         return this;
@@ -44,7 +44,7 @@ public record Section(JsonNode node, ValidationPath place, ValidationErrors prob
         return place.field(field);
     }
 
-    /** Empty when there is none. */
+    /** Returns the field's string value; empty if absent. */
     public String text(String field) {
         return checked(field, JsonNodeType.STRING, "a string").stringValue("");
     }
@@ -66,13 +66,13 @@ public record Section(JsonNode node, ValidationPath place, ValidationErrors prob
         return texts;
     }
 
-    /** The object in this field, or an empty one. */
+    /** Returns the object in the field, or an empty object. */
     public Section section(String field) {
         JsonNode object = checked(field, JsonNodeType.OBJECT, "an object");
         return new Section(object.isObject() ? object : Tree.object(), at(field), problems);
     }
 
-    /** The elements of the list in this field. */
+    /** Returns the elements of the list in the field. */
     public List<Section> sections(String field) {
         List<Section> sections = new ArrayList<>();
         JsonNode list = checked(field, JsonNodeType.ARRAY, "a list");

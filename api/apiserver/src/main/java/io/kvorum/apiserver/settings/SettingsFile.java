@@ -19,10 +19,10 @@ public final class SettingsFile {
     private SettingsFile() {}
 
     /**
-     * Reads the file and reports all that is wrong with its fields at once.
+     * Reads the file and reports all field errors together.
      *
-     * @param versions of the kind that are understood, such as {@code audit.k8s.io/v1}
-     * @throws OperatorError that names the file and each wrong field
+     * @param versions the supported API versions, such as {@code audit.k8s.io/v1}
+     * @throws OperatorError if the file is invalid; names the file and each invalid field
      */
     public static <T> T read(Path file, String kind, List<String> versions, Function<Section, T> reader) {
         ValidationErrors problems = new ValidationErrors();

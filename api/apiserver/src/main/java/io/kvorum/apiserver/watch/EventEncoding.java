@@ -8,7 +8,7 @@ public sealed interface EventEncoding {
     /** The wire format. */
     Encoding wire();
 
-    /** Whether nothing but the object's metadata is shown. */
+    /** Returns true if events contain only the object's metadata. */
     boolean isOfMetadata();
 
     /** The object itself, from its stored bytes. */

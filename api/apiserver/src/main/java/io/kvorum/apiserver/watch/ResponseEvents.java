@@ -18,7 +18,7 @@ final class ResponseEvents implements EventStream {
         this.writer = writer;
         exchange.responseHeaders().set("Content-Type", writer.contentType());
         exchange.responseHeaders().set("Cache-Control", "no-cache, private");
-        this.out = new BufferedOutputStream(exchange.respond(200)); // its buffer grows with what is written
+        this.out = new BufferedOutputStream(exchange.respond(200)); // the buffer grows on demand
     }
 
     @Override

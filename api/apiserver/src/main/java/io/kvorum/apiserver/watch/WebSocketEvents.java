@@ -38,7 +38,7 @@ final class WebSocketEvents implements EventStream {
                 // Messages from the client are ignored.
             }
         } catch (IOException _) {
-            // It left without a goodbye.
+            // The client disconnected without a close frame.
         }
         synchronized (this) {
             if (!isOver) {

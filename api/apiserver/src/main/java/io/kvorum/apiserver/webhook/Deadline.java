@@ -30,11 +30,11 @@ final class Deadline implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException alreadyGone) {
-            // Nothing more can be lost with it.
+            // The socket is being discarded, so the error is harmless.
         }
     }
 
-    /** From now on the call uses this socket. */
+    /** Sets the socket to close when the deadline expires. */
     synchronized void watch(Socket next) throws SocketException {
         socket = next;
         if (isOver) {

@@ -19,7 +19,7 @@ sealed interface Destination {
      */
     List<Target> targets();
 
-    /** One took no connection. */
+    /** Reports that a connection to the target failed. */
     void failed(Target target, String reason);
 
     static Destination of(WebhookAddress.Place place, ServiceBackends services) {
@@ -49,7 +49,7 @@ sealed interface Destination {
 
         @Override
         public void failed(Target target, String reason) {
-            // There is no other to go to.
+            // A URL has no other target to fail over to.
         }
     }
 

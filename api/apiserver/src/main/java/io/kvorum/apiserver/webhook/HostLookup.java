@@ -32,7 +32,7 @@ final class HostLookup {
         this.resolver = resolver;
     }
 
-    /** @param host by name or by address */
+    /** @param host a host name or IP address */
     List<InetAddress> addresses(String host, Duration timeout) throws IOException {
         try {
             return List.of(InetAddress.ofLiteral(host));

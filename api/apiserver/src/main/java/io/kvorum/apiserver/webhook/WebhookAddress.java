@@ -10,12 +10,12 @@ import tools.jackson.databind.JsonNode;
  * @param authorities the CA bundle as Base64-encoded PEM; empty for the JVM's CAs
  */
 public record WebhookAddress(Place place, String authorities) {
-    /** The port of a Service that is not named. */
+    /** The default port of a Service reference. */
     private static final int HTTPS = 443;
 
     /** A URL or a Service. */
     public sealed interface Place {
-        /** Without a query. */
+        /** Returns the URL without a query string. */
         String url();
     }
 
@@ -34,7 +34,7 @@ public record WebhookAddress(Place place, String authorities) {
         }
     }
 
-    /** @param clientConfig of a webhook or of a conversion */
+    /** @param clientConfig the client configuration of an admission or conversion webhook */
     public static WebhookAddress of(JsonNode clientConfig) {
         String authorities = Tree.text(clientConfig, "caBundle");
         if (!Tree.has(clientConfig, "service")) {

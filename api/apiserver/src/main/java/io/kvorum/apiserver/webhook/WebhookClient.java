@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class WebhookClient implements AutoCloseable {
     private static final int MAX_CALLS = 32;
     private static final int MAX_IDLE = 4;
-    /** Upstream's limit for an object is below 2 MB, and a patch can hold one twice over. */
+    /** The response size limit. Upstream limits an object to less than 2 MB, and a patch can contain the object twice. */
     private static final int MAX_BYTES = 8 << 20;
 
     private static final int SHOWN_CHARS = 200;
@@ -106,7 +106,7 @@ final class WebhookClient implements AutoCloseable {
         return ApiException.timeout("request did not complete within requested timeout", 0);
     }
 
-    /** @param deadline by {@link System#nanoTime} */
+    /** @param deadline a {@link System#nanoTime} value */
     private Reply call(byte[] request, Duration timeout, long deadline, Deadline end) {
         List<Target> targets = targets(timeout);
         try {
@@ -201,7 +201,7 @@ final class WebhookClient implements AutoCloseable {
         return request.toByteArray();
     }
 
-    /** One to a pod that is still ready. */
+    /** Takes an idle connection to a pod that is still ready; returns null if there is none. */
     private synchronized @Nullable WebhookConnection takeIdle(List<Target> targets) {
         for (Iterator<WebhookConnection> each = idle.iterator(); each.hasNext(); ) {
             WebhookConnection connection = each.next();

@@ -159,13 +159,13 @@ final class WebhookConnection implements Closeable {
         return new IOException("the response is longer than %d bytes".formatted(maxBytes));
     }
 
-    /** At once and without a farewell, which could wait for a webhook that does not read. */
+    /** Closes immediately, without a graceful shutdown, which could block if the webhook is not reading. */
     @Override
     public void close() {
         try {
             plain.close();
         } catch (IOException alreadyGone) {
-            // Nothing more can be lost with it.
+            // The connection is being discarded, so the error is harmless.
         }
     }
 }

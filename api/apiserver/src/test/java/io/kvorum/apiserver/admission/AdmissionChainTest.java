@@ -71,7 +71,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aTokenThatIsNotWantedIsNotMounted() {
+    void tokenIsNotMountedIfAutomountIsDisabled() {
         assertThat(admitPod("", ",'automountServiceAccountToken':false")
                         .at("/spec")
                         .has("volumes"))
@@ -132,7 +132,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aNodeCannotNameTheClaimsOfDevicesThatItMayRead() {
+    void nodeCannotChooseWhichResourceClaimsItMayRead() {
         String pod = "{'metadata':{'name':'p','namespace':'web'},'spec':{'nodeName':'h1'},"
                 + "'status':{'phase':'%s','resourceClaimStatuses':[{'name':'gpu','resourceClaimName':'%s'}]}}";
         ObjectNode old = FakeClusterObjects.json(pod.formatted("Pending", "own"));
@@ -168,7 +168,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aPriorityClassBecomesANumber() {
+    void priorityClassIsResolvedToItsValue() {
         objects.put(KnownResources.PRIORITY_CLASSES, "{'metadata':{'name':'high'},'value':1000}");
         assertThat(admitPod("", ",'priorityClassName':'high'")
                         .at("/spec/priority")
@@ -179,14 +179,14 @@ class AdmissionChainTest {
     }
 
     @Test
-    void tolerationsOfOnesOwnAreKept() {
+    void explicitTolerationsAreKept() {
         ObjectNode pod = admitPod("", ",'tolerations':[{'key':'node.kubernetes.io/not-ready','operator':'Exists'}]");
         assertThat(pod.at("/spec/tolerations")).hasSize(2);
         assertThat(pod.at("/spec/tolerations/1/key").asString()).isEqualTo("node.kubernetes.io/unreachable");
     }
 
     @Test
-    void limitRangesFillInAndBound() {
+    void limitRangesSetDefaultsAndEnforceLimits() {
         objects.put(
                 KnownResources.LIMIT_RANGES,
                 "{'metadata':{'name':'l','namespace':'web'},'spec':{'limits':[{'type':'Container','max':{'memory':'1Gi'},"
@@ -207,7 +207,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void whatALimitRangeFillsInIsNoted() {
+    void limitRangeDefaultsAreRecordedInAnAnnotation() {
         objects.put(
                 KnownResources.LIMIT_RANGES,
                 "{'metadata':{'name':'l','namespace':'web'},'spec':{'limits':[{'type':'Container',"
@@ -219,7 +219,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aLimitRangeBoundsRatiosAndWholePods() {
+    void limitRangeEnforcesRatiosAndPodTotals() {
         objects.put(
                 KnownResources.LIMIT_RANGES,
                 "{'metadata':{'name':'l','namespace':'web'},'spec':{'limits':["
@@ -241,7 +241,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aClaimThatGrowsStaysWithinItsLimits() {
+    void expandedClaimMustStayWithinItsLimits() {
         objects.put(
                 KnownResources.LIMIT_RANGES,
                 "{'metadata':{'name':'l','namespace':'web'},'spec':{'limits':[{'type':'PersistentVolumeClaim',"
@@ -267,7 +267,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void theHardeningGuidesFileHoldsForNamespacesWithoutLabels(@TempDir Path directory) throws Exception {
+    void hardeningGuideConfigAppliesToUnlabeledNamespaces(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("psa.yaml"), """
                 apiVersion: apiserver.config.k8s.io/v1
                 kind: AdmissionConfiguration
@@ -316,7 +316,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aStandardHoldsForContainersThatAreAddedLater() {
+    void podSecurityStandardAppliesToEphemeralContainers() {
         objects.put(
                 KnownResources.NAMESPACES,
                 "{'metadata':{'name':'web','labels':{'pod-security.kubernetes.io/enforce':'baseline'}}}");
@@ -340,7 +340,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void commonMistakesAreWarnedOf() {
+    void commonMistakesProduceWarnings() {
         assertThat(warnings(new GroupVersionResource("apps", "v1", "deployments"), """
             {'metadata':{'name':'d'},'spec':{'template':{'spec':{'containers':[{'name':'c','image':'i',
              'resources':{'limits':{'memory':'512m','cpu':'500m'}},
@@ -381,7 +381,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void thereIsOneDefaultPriority() {
+    void onlyOnePriorityClassCanBeTheDefault() {
         objects.put(KnownResources.PRIORITY_CLASSES, "{'metadata':{'name':'a'},'value':1,'globalDefault':true}");
         ObjectNode other = FakeClusterObjects.json("{'metadata':{'name':'b'},'value':2,'globalDefault':true}");
 
@@ -411,7 +411,7 @@ class AdmissionChainTest {
         "Bound, false, 2Gi, ''",
         "Pending, true, 3Gi, Only bound persistent volume claims"
     })
-    void aClaimGrowsWhereItsClassAllowsIt(String phase, boolean isAllowed, String size, String rejection) {
+    void claimExpandsOnlyIfItsStorageClassAllowsIt(String phase, boolean isAllowed, String size, String rejection) {
         objects.put(
                 KnownResources.STORAGE_CLASSES,
                 "{'metadata':{'name':'disk'},'allowVolumeExpansion':%s}".formatted(isAllowed));
@@ -439,7 +439,7 @@ class AdmissionChainTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"default", "kube-system", "kube-public"})
-    void someNamespacesStay(String name) {
+    void protectedNamespacesCannotBeDeleted(String name) {
         ObjectNode namespace = FakeClusterObjects.json("{'metadata':{'name':'%s'}}".formatted(name));
         assertThatThrownBy(() -> admit(Operation.DELETE, KnownResources.NAMESPACES, null, namespace, ADMIN))
                 .hasMessageContaining("this namespace may not be deleted");
@@ -453,7 +453,7 @@ class AdmissionChainTest {
                 "{'metadata':{'name':'h1','labels':{'node-role.kubernetes.io/control-plane':'true'}},'spec':{}}",
                 "{'metadata':{'name':'h1'},'spec':{'taints':[{'key':'a','effect':'NoSchedule'}]}}"
             })
-    void aNodeCannotBecomeSomethingElse(String changed) {
+    void nodeCannotChangeItsOwnRestrictedFields(String changed) {
         ObjectNode next = FakeClusterObjects.json(changed);
         ObjectNode old = FakeClusterObjects.json("{'metadata':{'name':'%s'},'spec':{}}".formatted(Fields.name(next)));
         assertThatThrownBy(() -> admit(Operation.UPDATE, KnownResources.NODES, next, old, NODE))
@@ -462,7 +462,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aNodeLabelsItselfAsKubeletsDo() {
+    void nodeCanSetKubeletLabelsOnItself() {
         ObjectNode old = FakeClusterObjects.json("{'metadata':{'name':'h1'},'spec':{}}");
         ObjectNode next = FakeClusterObjects.json(
                 "{'metadata':{'name':'h1','labels':{'kubernetes.io/hostname':'h1','color':'red'}},'spec':{}}");
@@ -527,7 +527,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aPluginCanWarnAndLeaveNotesWhileItChangesOrChecks() {
+    void pluginCanWarnAndAddAuditAnnotationsWhileMutatingOrValidating() {
         AdmissionPlugin talking = new AdmissionPlugin() {
             @Override
             public void change(AdmissionRequest request) {

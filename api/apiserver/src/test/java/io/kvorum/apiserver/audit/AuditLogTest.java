@@ -64,7 +64,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aDiskThatHangsHoldsRequestsUpOnceAndLosesNothingThatFits() {
+    void stalledDiskDelaysRequestsOnceAndLosesNoBufferedEvents() {
         Hanging disk = new Hanging();
         AuditLog log = new AuditLog(disk, Mode.BLOCKING, Format.JSON, new PrometheusRegistry());
         long start = System.nanoTime();
@@ -79,7 +79,7 @@ class AuditLogTest {
     }
 
     @Test
-    void eventsThatWaitHaveABound() {
+    void eventQueueIsBounded() {
         Hanging disk = new Hanging();
         AuditLog log = new AuditLog(disk, Mode.BATCH, Format.JSON, new PrometheusRegistry());
         for (int i = 0; i < 50_000; i++) {
@@ -92,7 +92,7 @@ class AuditLogTest {
     }
 
     @Test
-    void inStrictModeNothingHappensWithoutBeingRecorded() {
+    void strictModeRejectsRequestsThatCannotBeLogged() {
         OutputStream full = new OutputStream() {
             @Override
             public void write(int next) throws IOException {
@@ -107,7 +107,7 @@ class AuditLogTest {
     }
 
     @Test
-    void theLegacyFormatHasUpstreamsWords() {
+    void legacyFormatMatchesUpstream() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Event event = new Event((ObjectNode) JsonMapper.shared().readTree("""
                         {"auditID": "c28a95ad", "stage": "ResponseComplete", "requestURI": "/api/v1/namespaces/default/pods",
@@ -139,7 +139,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aFullFileIsSetAsideAndOldOnesGo() throws IOException {
+    void fullFileIsRotatedAndOldFilesAreDeleted() throws IOException {
         Files.writeString(directory.resolve("audit-2026-01-01T00-00-00.000.log"), "too old\n");
         Files.writeString(directory.resolve("audit-notes.log"), "somebody else's\n");
         AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-05-01T10:00:00Z"));
@@ -177,7 +177,7 @@ class AuditLogTest {
     }
 
     @Test
-    void oldFilesGoAlsoWhenAStopCutTheCompressionOfOneShort() throws IOException {
+    void oldFilesAreDeletedEvenAfterAnInterruptedCompression() throws IOException {
         Files.writeString(directory.resolve("audit-2026-01-03T00-00-00.000.log"), "latest\n");
         Files.writeString(directory.resolve("audit-2026-01-03T00-00-00.000.log.gz"), "complete");
         Files.writeString(directory.resolve("audit-2026-01-02T00-00-00.000.log"), "too many\n");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EventTest {
     @ParameterizedTest
     @CsvSource({"METADATA, ''", "REQUEST, ''", "REQUEST_RESPONSE, true"})
-    void onlyWhatLacksAnObjectThatItShouldHoldIsCalledTruncated(Level level, String truncated) {
+    void eventIsMarkedTruncatedOnlyIfAnExpectedObjectIsOmitted(Level level, String truncated) {
         Event.Body answer = new Event.Body(Bytes.utf8(""), "application/json", true);
         Event event = new Event(Tree.object(), null, answer, new Recording(level, Set.of(), false));
         assertThat(Tree.text(event.complete(), "annotations", "audit.k8s.io/truncated"))

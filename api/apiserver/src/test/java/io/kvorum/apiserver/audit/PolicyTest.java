@@ -86,7 +86,7 @@ class PolicyTest {
     }
 
     @Test
-    void whatIsWrongIsNamedWithFileAndField() {
+    void errorsNameTheFileAndField() {
         assertThatThrownBy(() -> policy("""
                 omitStages: [Received]
                 rules:

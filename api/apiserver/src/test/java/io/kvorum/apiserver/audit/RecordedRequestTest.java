@@ -33,7 +33,7 @@ class RecordedRequestTest {
         "c0ffee, 'Authentication failed, no credentials provided'",
         "Token=c0ffee, 'Authentication failed, no credentials provided'"
     })
-    void whatUnknownCallersShowStaysOutOfTheLog(String authorization, String message) throws Exception {
+    void dataFromUnauthenticatedClientsIsNotLogged(String authorization, String message) throws Exception {
         Path policy = Files.writeString(directory.resolve("policy.yaml"), """
                 apiVersion: audit.k8s.io/v1
                 kind: Policy

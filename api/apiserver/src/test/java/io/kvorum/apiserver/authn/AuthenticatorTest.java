@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class AuthenticatorTest {
     /** Such as the legacy Secret tokens that K3s issued. */
     @Test
-    void aTokenThatNamesNoAudienceIsForTheApiServerAlone() {
+    void tokenWithoutAudienceIsValidOnlyForTheApiServer() {
         ServiceAccountTokens tokens = new ServiceAccountTokens(
                 CertificateAuthority.newKeys(), List.of(), "issuer", InstantSource.system(), () -> "id");
         String token = tokens.issueLegacy("web", new ObjectIdentity("robot", "1"), "robot-token");

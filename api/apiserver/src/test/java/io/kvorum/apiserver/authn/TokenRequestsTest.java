@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 class TokenRequestsTest {
     @ParameterizedTest
     @CsvSource({"true, P365D", "false, PT3607S"})
-    void thatPodsTokensOutliveTheirRenewalCanBeSwitchedOff(boolean extendsTokens, Duration lifetime) {
+    void extendedPodTokenExpirationCanBeDisabled(boolean extendsTokens, Duration lifetime) {
         FakeClusterObjects objects = new FakeClusterObjects()
                 .put(
                         KnownResources.PODS,

@@ -93,7 +93,7 @@ class AuthorizerTest {
 
     @ParameterizedTest
     @CsvSource({"/metrics,true", "/metrics/cadvisor,false", "/debug/pprof,true", "/debug,false", "/,false"})
-    void urlsMatchWholeOrByPrefix(String path, boolean is) {
+    void urlsMatchExactlyOrByPrefix(String path, boolean is) {
         assertThat(authorizer
                         .decide(caller("bob", "staff"), new ToPath("get", path))
                         .isAllowed())
@@ -101,7 +101,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void aRoleThatAggregatesHasTheRulesOfThoseItSelects() {
+    void aggregatedRoleHasTheRulesOfTheSelectedRoles() {
         objects.put(KnownResources.CLUSTER_ROLES, """
             {'metadata':{'name':'top'},'aggregationRule':{'clusterRoleSelectors':[{'matchLabels':{'to-top':'true'}}]}}\
             """)
@@ -134,7 +134,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void administratorsMayEverything() {
+    void administratorsHaveAllPermissions() {
         assertThat(authorizer
                         .decide(caller("x", "system:masters"), new ToPath("delete", "/anything"))
                         .isAllowed())
@@ -167,7 +167,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void aNodeReadsTheClaimsOfDevicesThatItsPodsUse() {
+    void nodeCanReadTheResourceClaimsOfItsPods() {
         objects.put(KnownResources.PODS, """
             {'metadata':{'name':'train','namespace':'web'},
              'spec':{'nodeName':'h1','resourceClaims':[{'name':'a','resourceClaimName':'card'},{'name':'b','resourceClaimTemplateName':'t'}]},
@@ -216,7 +216,7 @@ class AuthorizerTest {
                 "{'requirements':[{'key':'spec.nodeName','operator':'In','values':['h1']}]}    | true",
                 "{'requirements':[{'key':'spec.nodeName','operator':'NotIn','values':['h1']}]} | false"
             })
-    void anAccessReviewHeedsTheFieldSelector(String selector, boolean is) {
+    void accessReviewRespectsTheFieldSelector(String selector, boolean is) {
         ObjectNode review = FakeClusterObjects.json("""
             {'spec':{'user':'system:node:h1','groups':['system:nodes'],'resourceAttributes':
              {'verb':'list','resource':'pods','fieldSelector':%s}}}\
@@ -240,7 +240,8 @@ class AuthorizerTest {
         "list,   '',                  services, '',              '', true",
         "delete, '',                  services, web,             s,  false"
     })
-    void aNodeKeepsToItsOwn(String verb, String group, String resource, String namespace, String name, boolean is) {
+    void nodeIsRestrictedToItsOwnObjects(
+            String verb, String group, String resource, String namespace, String name, boolean is) {
         assertThat(authorizer
                         .decide(NODE, new ToResource(verb, group, resource, "", namespace, name))
                         .isAllowed())
@@ -269,7 +270,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void onlyWhatOneHasMayBeGivenAway() {
+    void usersCanGrantOnlyPermissionsThatTheyHold() {
         PolicyRule own = new PolicyRule(List.of("get", "list"), List.of(""), List.of("pods"), List.of(), List.of());
         PolicyRule named = new PolicyRule(List.of("get"), List.of(""), List.of("pods"), List.of("p"), List.of());
         PolicyRule more = new PolicyRule(List.of("get", "delete"), List.of(""), List.of("pods"), List.of(), List.of());

@@ -51,7 +51,7 @@ final class BootstrapTest {
 
     /** One of three servers that restarts alone after a power failure must still serve reads. */
     @Test
-    void aReplicaThatHasTheStartObjectsNeedsNoQuorum() throws Exception {
+    void replicaWithTheBootstrapObjectsNeedsNoQuorum() throws Exception {
         try (var store = new QuorumSwitch(
                 EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system()))) {
             assertThat(bootstraps(store, "192.0.2.1", DEADLINE)).isTrue();

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 class DefaultPolicyTest {
     @Test
-    void everyBindingNamesARoleThatIsThere() {
+    void everyBindingReferencesAnExistingRole() {
         Set<String> roles = new HashSet<>();
         DefaultPolicy.entries()
                 .forEach(entry -> roles.add(entry.object().path("kind").asString() + " "
@@ -118,7 +118,7 @@ class DefaultPolicyTest {
     }
 
     @Test
-    void anObjectMarkedAsLeftAloneIsLeftAlone() {
+    void objectWithAutoUpdateDisabledIsNotReconciled() {
         ObjectNode wanted = FakeClusterObjects.json(
                 "{'metadata':{'name':'r'},'rules':[{'verbs':['get'],'nonResourceURLs':['/']}]}");
         ObjectNode current = FakeClusterObjects.json(

@@ -45,7 +45,7 @@ final class HealthPageTest {
     }
 
     @Test
-    void serviceLevelsAreCountedPerCheck() throws Exception {
+    void sliMetricsAreReportedPerCheck() throws Exception {
         var indicators = new HealthIndicators(List.of(page));
         indicators.scrape();
         var text = new ByteArrayOutputStream();

@@ -29,7 +29,7 @@ class NameAcceptanceTest {
     }
 
     @Test
-    void ofTwoNewDefinitionsTheOlderGetsTheKind() {
+    void olderOfTwoNewCrdsGetsTheConflictingKind() {
         assertThat(rejected(
                         definition("gadgets", "Thing", "2026-01-01T00:00:02Z", false),
                         definition("widgets", "Thing", "2026-01-01T00:00:01Z", false)))
@@ -37,7 +37,7 @@ class NameAcceptanceTest {
     }
 
     @Test
-    void whatWasAcceptedStaysSo() {
+    void acceptedNamesStayAccepted() {
         assertThat(rejected(
                         definition("gadgets", "Thing", "2026-01-01T00:00:02Z", true),
                         definition("widgets", "Thing", "2026-01-01T00:00:01Z", false)))

@@ -31,7 +31,7 @@ class FlowConfigurationTest {
         "alice, system:authenticated, GET, /version, global-default, global-default",
         "alice, nobody, GET, /version, catch-all, catch-all"
     })
-    void requestsBelongWhereUpstreamPutsThem(
+    void requestsAreClassifiedAsInUpstream(
             String user, String group, String method, String path, String schema, String level) {
         var match = FlowConfiguration.STANDARD.match(
                 RequestParser.parse(method, path, NO_QUERY), new Caller(user, "", List.of(group), Map.of()));
@@ -40,7 +40,7 @@ class FlowConfigurationTest {
     }
 
     @Test
-    void aSchemaWithoutItsLevelDoesNotAct() {
+    void flowSchemaWithoutItsPriorityLevelIsIgnored() {
         ObjectNode schema = Tree.object();
         schema.putObject("metadata").put("name", "mine");
         ObjectNode spec = schema.putObject("spec").put("matchingPrecedence", 5);

@@ -35,7 +35,7 @@ class SeatsTest {
     }
 
     @Test
-    void whatALevelDoesNotLendIsAlwaysThere() throws Exception {
+    void nonLendableSeatsAreAlwaysAvailable() throws Exception {
         for (int i = 0; i < 6; i++) {
             assertThat(take(LISTS, "a", 1)).isEqualTo(SEATED);
         }
@@ -47,7 +47,7 @@ class SeatsTest {
     }
 
     @Test
-    void aLevelBorrowsWhatAnotherDoesNotUse() throws Exception {
+    void priorityLevelBorrowsUnusedSeats() throws Exception {
         for (int i = 0; i < 7; i++) {
             assertThat(take(NODES, "h1", 1)).isEqualTo(SEATED);
         }
@@ -67,7 +67,7 @@ class SeatsTest {
 
     /** One flow that floods the server does not keep another one waiting behind it. */
     @Test
-    void theFlowWithTheFewestSeatsIsNextAndAFullQueueSendsAway() throws Exception {
+    void flowWithTheFewestSeatsIsServedNextAndAFullQueueRejects() throws Exception {
         var running = new Ticket("flood", 6);
         assertThat(seats.take(LISTS, running, Duration.ZERO)).isEqualTo(SEATED);
         var served = new LinkedBlockingQueue<String>();

@@ -52,7 +52,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void whatIsCreatedCanBeReadBack() {
+    void createdObjectCanBeReadBack() {
         Answer made = api.post(CONFIG_MAPS, configMap("a", "1"));
         assertThat(made.code()).isEqualTo(201);
         Answer read = api.get(CONFIG_MAPS + "/a");
@@ -63,7 +63,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aListHoldsItemsAsUpstreamSendsThem() {
+    void listItemsMatchTheUpstreamFormat() {
         api.post(CONFIG_MAPS, configMap("a", "1"));
         api.post(CONFIG_MAPS, configMap("b", "1"));
         JsonNode list = api.get(CONFIG_MAPS).json();
@@ -79,7 +79,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void pagesAreBoundByLimit() {
+    void limitRestrictsThePageSize() {
         for (int i = 0; i < 5; i++) {
             api.post(CONFIG_MAPS, configMap("c" + i, "1"));
         }
@@ -102,7 +102,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void tablesAreForPeople() {
+    void tablesAreHumanReadable() {
         api.post(CONFIG_MAPS, configMap("a", "1"));
         JsonNode table = api.get(CONFIG_MAPS, "Accept", "application/json;as=Table;v=v1;g=meta.k8s.io,application/json")
                 .json();
@@ -121,14 +121,14 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aWriteOfATermThatIsOverFails() {
+    void writeFromAPreviousTermFails() {
         Answer rejected = api.post(CONFIG_MAPS, configMap("a", "1"), "Kvorum-Term", "999");
         assertThat(rejected.code()).isEqualTo(503);
         assertThat(api.get(CONFIG_MAPS + "/a").code()).isEqualTo(404);
     }
 
     @Test
-    void everyKindOfPatchChangesWhatItNames() {
+    void everyPatchTypeChangesTheSpecifiedFields() {
         api.post(DEPLOYMENTS, deployment("web"));
         String path = DEPLOYMENTS + "/web";
         api.send("PATCH", path, "{'spec':{'replicas':2}}", "Content-Type", "application/merge-patch+json");
@@ -171,7 +171,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aNegativeGracePeriodIsAMomentSoThatTheContainersAreStopped() {
+    void negativeGracePeriodBecomesMinimalSoThatContainersAreStopped() {
         for (String name : List.of("by-query", "by-body")) {
             api.post(PODS, pod(name));
             api.post(
@@ -246,7 +246,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void anEvictionRespectsTheBudget() {
+    void evictionRespectsThePodDisruptionBudget() {
         api.post(PODS, pod("p"));
         api.send(
                 "PATCH",
@@ -386,7 +386,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void whatIsNotThereIsNotFoundAndWhatCannotBeDoneIsNotAllowed() {
+    void missingResourceIsNotFoundAndUnsupportedMethodIsNotAllowed() {
         assertThat(api.get("/api/v1/namespaces/default/nonsense").code()).isEqualTo(404);
         assertThat(api.get("/apis/authentication.k8s.io/v1/selfsubjectreviews").code())
                 .isEqualTo(405);

@@ -20,14 +20,14 @@ class RequestBoundsTest {
     private static final RequestInfo WATCH = request("GET", "/api/v1/pods", "watch=true");
 
     @Test
-    void aShortRequestIsInterruptedAtItsLimitOrTheCallersOwn() throws Exception {
+    void shortRequestIsInterruptedAtTheServerOrClientTimeout() throws Exception {
         assertThat(interruptedBy(Duration.ofMillis(50), LIST, "/x")).isTrue();
         assertThat(interruptedBy(Duration.ofMinutes(1), LIST, "/x?timeout=50ms"))
                 .isTrue();
     }
 
     @Test
-    void aLongRequestHasNoLimit() throws Exception {
+    void longRunningRequestHasNoTimeout() throws Exception {
         assertThat(interruptedBy(Duration.ofMillis(20), WATCH, "/x")).isFalse();
     }
 

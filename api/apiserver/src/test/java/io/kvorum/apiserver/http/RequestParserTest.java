@@ -36,7 +36,7 @@ class RequestParserTest {
                 "PATCH,  /apis/apps/v1/namespaces/n/deployments/d/status, '',        patch, apps, v1, deployments, status, '', n, d",
                 "POST,   /apis/rbac.authorization.k8s.io/v1/clusterroles, '',        create,rbac.authorization.k8s.io, v1, clusterroles, '', '', '', ''"
             })
-    void aResourceRequestIsReadOffItsUrl(
+    void resourceRequestIsParsedFromItsUrl(
             String method,
             String path,
             String query,
@@ -74,14 +74,14 @@ class RequestParserTest {
                 "/healthz/ping",
                 "/x/y/z"
             })
-    void otherUrlsNameNoResource(String path) {
+    void otherUrlsAreNonResourceRequests(String path) {
         RequestInfo info = RequestParser.parse("GET", path, QueryParameters.parse(""));
         assertThat(info.isResourceRequest()).isFalse();
         assertThat(info.verb()).isEqualTo("get");
     }
 
     @Test
-    void aWatchOfNothingIsABadRequest() {
+    void watchWithoutAResourceIsABadRequest() {
         assertThatThrownBy(() -> RequestParser.parse("GET", "/api/v1/watch", QueryParameters.parse("")))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("unable to determine kind and namespace from url");

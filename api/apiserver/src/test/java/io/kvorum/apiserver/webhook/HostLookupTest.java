@@ -40,7 +40,7 @@ class HostLookupTest {
     }
 
     @Test
-    void anAddressNeedsNoLookup() throws IOException {
+    void ipAddressNeedsNoLookup() throws IOException {
         var lookup = new HostLookup(host -> {
             throw new UnknownHostException(host);
         });

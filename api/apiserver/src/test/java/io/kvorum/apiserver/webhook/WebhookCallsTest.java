@@ -66,7 +66,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aPodBehindAServiceShowsTheServicesNameAndItsConnectionIsKept() {
+    void podIsVerifiedAgainstTheServiceNameAndItsConnectionIsReused() {
         runBehindTheService(program.port());
         for (int i = 0; i < 3; i++) {
             assertThat(calls.ask(service(program.authorities()), QUESTION, SOON))
@@ -122,14 +122,14 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aServiceWithoutReadyPodsIsNamed() {
+    void errorNamesTheServiceWithoutReadyPods() {
         assertThatThrownBy(() -> calls.ask(service(program.authorities()), QUESTION, SOON))
                 .isInstanceOf(WebhookFailure.class)
                 .hasMessageEndingWith("no endpoints available for service \"hook\"");
     }
 
     @Test
-    void aWebhookThatHangsIsGivenUpInTime() {
+    void unresponsiveWebhookTimesOut() {
         var end = new CountDownLatch(1);
         program.answer(question -> {
             try {

@@ -40,7 +40,7 @@ public interface EtcdBackend {
 
     List<Alarm> alarms();
 
-    /** 0 for none. */
+    /** Returns the storage quota in bytes; 0 for none. */
     long quotaBytes();
 
     /** Returns true if its database file is corrupt. */
@@ -49,6 +49,6 @@ public interface EtcdBackend {
     /** Returns a problem that an operator must fix; empty when healthy. */
     Optional<String> trouble();
 
-    /** Adds how its disks and its network do. */
+    /** Adds the disk and network latency metrics. */
     void describeTimes(MetricsText text);
 }

@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 /** Watches on any store, each read by its own virtual thread. */
 public final class StoreWatches<T> implements Watches<T> {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-    /** There may be megabytes in each. Beyond it the threads wait, and the store keeps what they have not read. */
+    /**
+     * The queue limit, small because an update may hold megabytes. When the queue is full, readers block and unread events stay in the
+     * store.
+     */
     private static final int MAX_WAITING = 2;
 
     private final Store store;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts calls and their messages, by method. Thread-safe. */
 public final class CallMetrics extends ServerStreamTracer.Factory {
-    /** Methods that are not there are the caller's invention: they share one line, or they would fill the memory. */
+    /** The label for all unknown methods. Clients choose those names, so separate series could exhaust memory. */
     private static final String UNKNOWN = "unknown/unknown";
 
     private final Map<String, OfMethod> methods = new ConcurrentSkipListMap<>();
@@ -26,7 +26,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         final LongAdder started = new LongAdder();
         final LongAdder received = new LongAdder();
         final LongAdder sent = new LongAdder();
-        /** From a call's first byte to its end. */
+        /** The time from the first byte of a call to its completion. */
         final DurationHistogram handling = new DurationHistogram(Duration.ofMillis(5), 11);
 
         private final AtomicLongArray ended = new AtomicLongArray(Status.Code.values().length);
@@ -35,7 +35,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
             this.type = type;
         }
 
-        /** As Prometheus' interceptors for gRPC name it. */
+        /** Returns the call type as the Prometheus gRPC interceptors name it. */
         String type() {
             return switch (type) {
                 case UNARY -> "unary";
@@ -118,7 +118,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         return methods;
     }
 
-    /** Of a method whose name ends like this. */
+    /** Returns the number of calls that ended with the code, for methods whose name has the suffix. */
     long ended(String suffix, Status.Code code) {
         return methods.entrySet().stream()
                 .filter(method -> method.getKey().endsWith(suffix))

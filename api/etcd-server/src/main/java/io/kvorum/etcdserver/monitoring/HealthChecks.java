@@ -70,7 +70,7 @@ final class HealthChecks {
                 reason.isEmpty() ? 200 : 503, HttpEndpoints.TEXT, reason.isEmpty() ? text : text + "\n");
     }
 
-    /** Empty when all is well. */
+    /** Returns the failure reason; empty if healthy. */
     private String reason(List<String> excluded, boolean isLocal) {
         for (Alarm alarm : store.alarms()) {
             if (!excluded.contains(name(alarm.kind()))) {
@@ -96,7 +96,7 @@ final class HealthChecks {
         };
     }
 
-    /** {@code /livez}, {@code /readyz}, and each of their checks below them; empty for any other path. */
+    /** Serves {@code /livez}, {@code /readyz} and their per-check subpaths; returns empty for any other path. */
     Optional<HttpEndpoints.Page> probe(String path, QueryParameters query) {
         String[] names = path.split("/", -1);
         List<Check> checks = names.length == 2 || names.length == 3 ? checksOf(names[1]) : List.of();

@@ -36,7 +36,7 @@ public final class HttpEndpoints {
         }
     }
 
-    /** @param rawQuery as it came, without the question mark */
+    /** @param rawQuery the undecoded query string, without the question mark */
     public Page page(String method, String path, String rawQuery) {
         if (path.startsWith("/v3/")) {
             return new Page(

@@ -14,7 +14,7 @@ import java.util.Map;
 /** Renders {@code /metrics} with the names that etcd's dashboards and alerts use. Thread-safe. */
 final class Metrics {
     private static final String API = "etcdserverpb.";
-    /** Calls that become entries of the log. */
+    /** The methods whose calls become Raft log entries. */
     private static final List<String> PROPOSALS = List.of(
             API + "KV/Put",
             API + "KV/DeleteRange",
@@ -214,7 +214,7 @@ final class Metrics {
                 .formatted(name.substring(slash + 1), name.substring(0, Math.max(0, slash)), method.type());
     }
 
-    /** {@code INVALID_ARGUMENT} is InvalidArgument to Prometheus; OK stays. */
+    /** Returns the Prometheus label for a code: {@code INVALID_ARGUMENT} becomes InvalidArgument, and OK is unchanged. */
     private static String name(Status.Code code) {
         if (code == Status.Code.OK) {
             return "OK";

@@ -30,7 +30,7 @@ public final class ProtoConverter {
         return new KeyRange(bytes(key), isOpen ? null : bytes(end));
     }
 
-    /** Whether no key can lie in it. */
+    /** Returns true if the range cannot contain any key. */
     public static boolean isEmpty(KeyRange range) {
         return range.end() != null && range.end().compareTo(range.start()) <= 0;
     }

@@ -31,7 +31,7 @@ public final class RequestAuthorizer {
         this.keysOf = keysOf;
     }
 
-    /** For a store without users. */
+    /** Returns an authorizer that allows everything, for a store without users. */
     public static RequestAuthorizer open() {
         var nobody = new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
         return new RequestAuthorizer(() -> nobody, token -> Optional.empty(), lease -> List.of());
@@ -66,7 +66,7 @@ public final class RequestAuthorizer {
             this.user = user;
         }
 
-        /** To be committed only while the rules stay as they are. */
+        /** Returns a check that lets a write commit only if the auth revision is unchanged. */
         public AuthCheck allowance() {
             return state.isEnabled() ? new AuthCheck(state.revision()) : AuthCheck.ANYONE;
         }
@@ -89,7 +89,7 @@ public final class RequestAuthorizer {
             return this;
         }
 
-        /** Any user, whatever its roles. */
+        /** Requires an authenticated user with any roles. */
         public Pass isAuthenticated() {
             if (state.isEnabled()) {
                 rejectNobody();
@@ -120,7 +120,7 @@ public final class RequestAuthorizer {
             return this;
         }
 
-        /** Root, or the user itself. */
+        /** Requires root or the named user. */
         public Pass isRootOr(String name) {
             return state.isEnabled() && user.equals(name) && !name.isEmpty() ? this : isRoot();
         }

@@ -14,7 +14,7 @@ import io.kvorum.mvcc.OperationResult;
 final class KvResponses {
     private final ResponseHeader header;
     private final long revision;
-    /** Revision an operation of a transaction sees: the one before, until something has been written. */
+    /** The revision that an operation in a transaction sees: the previous revision until the first write. */
     private long seen;
 
     /** @param writes whether the transaction created a new revision */

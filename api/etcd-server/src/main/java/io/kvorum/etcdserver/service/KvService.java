@@ -36,7 +36,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final RequestAuthorizer gate;
     private final Executor waiting;
 
-    /** @param waiting runs puts that have to wait */
+    /** @param waiting the executor for puts that block */
     public KvService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, Executor waiting) {
         this.waiting = waiting;
         this.store = store;

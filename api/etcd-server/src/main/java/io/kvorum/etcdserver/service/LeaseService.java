@@ -95,7 +95,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
             @Override
             public void onError(Throwable failure) {
-                // The caller went away; there is nothing to clean up.
+                // The client disconnected; there is nothing to clean up.
             }
 
             @Override

@@ -145,7 +145,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         });
     }
 
-    /** There is no older version to go to. */
+    /** Handles a downgrade request. There is no older version to downgrade to. */
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> caller) {
         UnaryCalls.answer(caller, () -> {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotStream {
     private static final Logger log = LoggerFactory.getLogger(SnapshotStream.class);
 
-    /** More at a time would fill the disk with copies. */
+    /** Limits concurrent snapshots, so that their copies do not fill the disk. */
     private static final int MAX_AT_ONCE = 2;
 
     private static final int CHUNK_BYTES = 32 << 10;
@@ -54,7 +54,7 @@ public final class SnapshotStream {
         if (!turns.tryAcquire()) {
             throw EtcdError.TOO_MANY_REQUESTS.exception();
         }
-        // Wakes the stream at readiness and at the client's leaving; one permit is enough for both.
+        // Released when the stream becomes ready or the client disconnects; one permit covers both.
         Semaphore bell = new Semaphore(0);
         caller.setOnReadyHandler(bell::release);
         caller.setOnCancelHandler(bell::release);
@@ -138,7 +138,7 @@ public final class SnapshotStream {
                 .setVersion(version);
     }
 
-    /** False when the client went away. */
+    /** Waits until the stream is ready; returns false if the client disconnected. */
     private static boolean awaitReady(ServerCallStreamObserver<SnapshotResponse> caller, Semaphore bell) {
         try {
             while (!caller.isReady() && !caller.isCancelled()) {

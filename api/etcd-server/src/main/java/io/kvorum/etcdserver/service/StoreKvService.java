@@ -33,7 +33,7 @@ public final class StoreKvService extends KVGrpc.KVImplBase {
     private final ResponseHeaders headers;
     private final Executor waiting;
 
-    /** @param waiting runs puts, which come on a network thread */
+    /** @param waiting the executor for puts, which arrive on a network thread */
     public StoreKvService(Store store, ResponseHeaders headers, Executor waiting) {
         this.store = store;
         this.headers = headers;

@@ -44,7 +44,7 @@ final class WaiterQueue {
         this.random = random;
     }
 
-    /** @param given by the caller; 0 for none */
+    /** @param given the lease ID from the client; 0 for none */
     LeaseId lease(long given) {
         if (given != 0) {
             return new LeaseId(given);

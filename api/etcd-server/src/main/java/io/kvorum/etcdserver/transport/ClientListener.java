@@ -81,7 +81,7 @@ public final class ClientListener implements AutoCloseable {
         this.leader = leader;
     }
 
-    /** Runs what has to wait. */
+    /** Returns the executor for blocking calls. */
     public Executor calls() {
         return calls;
     }
@@ -147,8 +147,8 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /**
-     * TLS takes a buffer of 17 KB for every record in and out. One small pool of them, which only the network threads keep
-     * shares of, costs less than a megabyte.
+     * Returns a small pooled allocator, because TLS needs a 17 KB buffer for every record read or written. Only the network threads have
+     * thread caches, so the pool uses less than 1 MB.
      */
     private static ByteBufAllocator buffers() {
         return new PooledByteBufAllocator(

@@ -54,7 +54,7 @@ final class StreamWatch {
         }
     }
 
-    // The sender's thread
+    // Called by the sender thread
 
     /** Returns the time until the next progress notification is due, if the client requested them. */
     long noticeIn(long silenceNanos) {
@@ -118,7 +118,7 @@ final class StreamWatch {
         return WatchResponse.newBuilder().setHeader(header).setWatchId(id);
     }
 
-    // Any thread
+    // Called by any thread
 
     void requestProgress() {
         isAsked = true;

@@ -27,7 +27,7 @@ final class WatchResponses {
         caller.setOnReadyHandler(this::signalAll);
     }
 
-    /** Must be called while the call is being accepted. */
+    /** Registers an action to run when the client disconnects. Must be called while the call is being accepted. */
     void onGone(Runnable act) {
         caller.setOnCancelHandler(() -> {
             act.run();
@@ -82,7 +82,7 @@ final class WatchResponses {
 
     private void awaitReady(BooleanSupplier isWanted) throws InterruptedException {
         while (mustWait(isWanted)) {
-            // The poll is for a watch that is cancelled meanwhile; readiness is signalled.
+            // Readiness is signalled; the timeout only detects a watch that was cancelled during the wait.
             boolean ignored = ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

@@ -44,7 +44,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     private volatile boolean hasHeardAll;
     private long nextId;
     private volatile @Nullable Revision wantedProgress;
-    /** A watch that was behind when it was last looked at; it is looked at before all the others are. */
+    /** A watch that was behind at the last check. It is checked first. */
     private @Nullable StreamWatch straggler;
 
     /** The components that build, send and count responses. */
@@ -98,7 +98,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         open(watch, new io.kvorum.store.WatchRequest(range, new Revision(start), request.getPrevKv()));
     }
 
-    /** In etcd's words and order. */
+    /** Returns the reason to reject the watch, if any, with etcd's messages and order of checks. */
     private Optional<String> rejection(WatchCreateRequest request, KeyRange range) {
         if (request.getStartRevision() < 0) {
             return Optional.of(EtcdError.COMPACTED.text());

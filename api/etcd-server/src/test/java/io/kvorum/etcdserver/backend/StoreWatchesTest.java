@@ -63,7 +63,7 @@ class StoreWatchesTest {
     }
 
     @Test
-    void fewBatchesWaitInMemoryForASlowClient() throws InterruptedException {
+    void fewBatchesAreBufferedForASlowClient() throws InterruptedException {
         var read = new CountDownLatch(10);
         try (StoreWatches<String> watches = watches(() -> {
                     read.countDown();

@@ -100,7 +100,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void pagesNeedNoCertificate() {
+    void httpPagesNeedNoClientCertificate() {
         assertThat(get("/health")).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
         assertThat(get("/version"))
                 .isEqualTo("{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\",\"storage\":\"3.4.0\"}");
@@ -145,7 +145,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void callsNeedACertificate() throws Exception {
+    void apiCallsRequireAClientCertificate() throws Exception {
         ManagedChannel stranger = NettyChannelBuilder.forAddress(
                         ours.server().addresses().getFirst())
                 .sslContext(GrpcSslContexts.forClient()
@@ -216,7 +216,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void dashboardsFindTheirMetrics() {
+    void metricsUsedByDashboardsAreExposed() {
         String metrics = get("/metrics");
         assertThat(metrics)
                 .contains(

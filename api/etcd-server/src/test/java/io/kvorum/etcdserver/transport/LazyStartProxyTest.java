@@ -35,7 +35,7 @@ class LazyStartProxyTest {
     }
 
     @Test
-    void aClientThatHasSpokenMayBeSilentForLong() throws IOException {
+    void clientCanStayIdleAfterSendingData() throws IOException {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var port = LazyStartProxy.open(ANY, SHORT, () -> (InetSocketAddress) server.getLocalSocketAddress());
                 Socket client = client(port)) {

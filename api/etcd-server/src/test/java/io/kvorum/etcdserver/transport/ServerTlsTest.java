@@ -166,7 +166,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void theNativeLibraryIsThereOnThePlatformsWeShip() {
+    void nativeLibraryIsAvailableOnSupportedPlatforms() {
         assertThat(OpenSsl.isAvailable())
                 .as("%s", OpenSsl.unavailabilityCause())
                 .isTrue();
@@ -243,7 +243,7 @@ class ServerTlsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL_REFCNT"})
-    void aRenewedCertificateIsShownToTheNextClient(SslProvider provider) throws SSLException {
+    void renewedCertificateIsServedToTheNextClient(SslProvider provider) throws SSLException {
         SslContext context = server(provider);
         assertThat(meet(context, null).server()).isEqualTo("CN=first");
 
@@ -276,7 +276,7 @@ class ServerTlsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL_REFCNT"})
-    void aServerMaySpeakTls13AloneAndOnlyChosenCipherSuites(SslProvider provider) throws SSLException {
+    void serverCanBeRestrictedToTls13AndSelectedCipherSuites(SslProvider provider) throws SSLException {
         Identity client = identity(authority, "client");
         String suite = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
         // the second one is unknown to BoringSSL

@@ -69,7 +69,7 @@ final class WatchSenderTest {
 
     /** The store has a revision shortly before its watches receive it. */
     @Test
-    void aWatchDoesNotGoBackBehindTheRevisionItWasCreatedAt() throws Exception {
+    void watchNeverRegressesBelowItsCreationRevision() throws Exception {
         var client = new Silent();
         try (EmbeddedStore store =
                 EmbeddedStore.open(EngineConfig.in(directory), new SingleMemberLog(), InstantSource.system())) {

@@ -64,7 +64,7 @@ public final class ControllerRevision implements Kind {
         row.name().text(owner).number(Tree.number(row.object(), "revision")).age();
     }
 
-    /** Such as {@code statefulset.apps/web}. */
+    /** Returns the owner's qualified name, such as {@code statefulset.apps/web}. */
     private static String qualified(ObjectNode owner) {
         String apiVersion = Tree.text(owner, "apiVersion");
         int slash = apiVersion.indexOf('/');

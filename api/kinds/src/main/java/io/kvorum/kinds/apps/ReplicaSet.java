@@ -56,7 +56,7 @@ public final class ReplicaSet implements PodSpecKind {
                 PodColumns.SELECTOR);
     }
 
-    /** A ReplicationController's selector is plain labels, a ReplicaSet's a selector object. */
+    /** Fills the table row. A ReplicationController's selector is a label map; a ReplicaSet's is a LabelSelector. */
     private static void cells(Row row) {
         ObjectNode object = row.object();
         boolean isController = Tree.text(object, "kind").equals("ReplicationController");

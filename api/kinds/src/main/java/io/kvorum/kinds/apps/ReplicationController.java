@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ReplicationController implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own().withAbsent("0", "status.replicas");
 
-    /** Its selector and labels come from the template's labels. */
+    /** Defaults the selector and labels to the pod template's labels. */
     @Override
     public void setDefaults(ObjectNode controller) {
         ObjectNode spec = ensureObject(controller, "spec");

@@ -62,7 +62,7 @@ public final class Namespace implements Kind {
             finalizers.add(FINALIZER);
         }
         object.putObject("status").put("phase", "Active");
-        setDefaults(object); // a generated name is known only now
+        setDefaults(object); // a generated name is not available earlier
     }
 
     /** Finalizers are changed only through the {@code finalize} subresource. */

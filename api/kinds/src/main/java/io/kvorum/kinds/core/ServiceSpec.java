@@ -31,7 +31,7 @@ public final class ServiceSpec {
         }
     }
 
-    /** A port without a node port gets that of the port with the same value in this field, unless another has it now. */
+    /** Gives each port without a node port that of the old port with the same value in {@code field}, unless another port now uses it. */
     private static void keepNodePorts(ObjectNode spec, JsonNode before, String field) {
         Set<String> used = new HashSet<>();
         spec.path("ports").forEach(port -> used.add(withProtocol(port, "nodePort")));

@@ -71,7 +71,7 @@ public final class Definition {
         return Tree.text(tree, "metadata", "name");
     }
 
-    /** Changes whenever its resources do. */
+    /** Returns a value that changes whenever the CRD's resources change. */
     public String revision() {
         return Tree.text(tree, "metadata", "uid") + "/" + Tree.number(tree, "metadata", "generation");
     }
@@ -218,7 +218,7 @@ public final class Definition {
                 storageVersion());
     }
 
-    /** Such as {@code com.example.v1.Widget} for a Widget of example.com/v1. */
+    /** Returns the schema name, such as {@code com.example.v1.Widget} for a Widget of example.com/v1. */
     private static String schemaName(GroupVersion groupVersion, String kind) {
         List<String> domain = new ArrayList<>(Arrays.asList(groupVersion.group().split("\\.")));
         Collections.reverse(domain);
@@ -236,7 +236,7 @@ public final class Definition {
         return parts;
     }
 
-    /** The version that new objects are stored in. */
+    /** Returns the version in which new objects are stored. */
     public String storageVersion() {
         return storage().map(version -> Tree.text(version, "name")).orElse("");
     }

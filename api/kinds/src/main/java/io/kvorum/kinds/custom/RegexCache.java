@@ -28,7 +28,7 @@ public final class RegexCache {
         return Pattern.compile(expression);
     }
 
-    /** @throws PatternSyntaxException as {@link #compile} */
+    /** @throws PatternSyntaxException if {@link #compile} rejects the expression */
     synchronized Pattern of(String expression) {
         Pattern known = compiled.get(expression);
         if (known != null) {

@@ -78,7 +78,7 @@ final class RegexProgramSize {
         return found < 0 ? expression.length() : found + mark.length();
     }
 
-    /** A bracket that comes first belongs to the class. */
+    /** Finds the end of a character class. A closing bracket in the first position is a literal. */
     private static int endOfClass(String expression, int open) {
         int at = expression.startsWith("^", open + 1) ? open + 2 : open + 1;
         at = expression.startsWith("]", at) ? at + 1 : at;

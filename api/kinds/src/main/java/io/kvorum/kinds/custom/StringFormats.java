@@ -154,7 +154,7 @@ final class StringFormats {
         }
     }
 
-    /** Also with a name before the address: {@code Ann <ann@example.com>}. */
+    /** Returns true for an email address, optionally with a display name: {@code Ann <ann@example.com>}. */
     private static boolean isEmail(String text) {
         int start = text.indexOf('<');
         String address = start >= 0 && text.endsWith(">") ? text.substring(start + 1, text.length() - 1) : text.strip();
@@ -167,7 +167,7 @@ final class StringFormats {
                 && address.indexOf('@') == at;
     }
 
-    /** Leading zeros in the parts of an address mean nothing. */
+    /** Removes leading zeros, which are not significant, from the parts of an address. */
     private static String withoutZeros(String address) {
         return address.replaceAll("(?<![0-9a-fA-F:])0+(?=[0-9])", "");
     }

@@ -34,7 +34,7 @@ public record PolicyExpressions(
         List<Mutation> mutations) {
     private static final ValidationPath SPEC = ValidationPath.of("spec");
 
-    /** The request as a webhook would get it, without the objects. */
+    /** The type of the admission request as a webhook receives it, without the objects. */
     private static final ValueType REQUEST =
             ValueType.of("AdmissionRequest", requestSchema(), false).orElseThrow();
 
@@ -167,7 +167,7 @@ public record PolicyExpressions(
         return mutations;
     }
 
-    /** @param conditions with names and expressions, of a webhook for example */
+    /** @param conditions the named match conditions, for example of a webhook */
     public static List<Condition> conditions(
             List<ObjectNode> conditions, ValidationPath at, ValidationErrors problems) {
         return conditions(conditions, scope(false, Types.ANY), at, problems);

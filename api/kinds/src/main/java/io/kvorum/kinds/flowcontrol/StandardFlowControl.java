@@ -104,7 +104,7 @@ public final class StandardFlowControl {
                 schema("catch-all", "catch-all", 10_000, "ByUser", everything(anyone)));
     }
 
-    /** @param distinguisher empty where all matching requests are one flow */
+    /** @param distinguisher empty if all matching requests form one flow */
     private static ObjectNode schema(String name, String level, int precedence, String distinguisher, ObjectNode rule) {
         ObjectNode schema = object("FlowSchema", name);
         ObjectNode spec = schema.withObjectProperty("spec");

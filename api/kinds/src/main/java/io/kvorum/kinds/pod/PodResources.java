@@ -55,7 +55,7 @@ public final class PodResources {
         return running;
     }
 
-    /** @param holder what has {@code resources}: a container or a pod's spec */
+    /** @param holder the container or pod spec that contains {@code resources} */
     public static SortedMap<String, Quantity> of(JsonNode holder, String kind) {
         return amounts(Tree.at(holder, "resources", kind));
     }

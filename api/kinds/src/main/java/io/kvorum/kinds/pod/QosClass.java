@@ -30,7 +30,7 @@ public final class QosClass {
     }
 
     private record Asked(boolean anything, boolean guaranteed) {
-        /** @param holder what has {@code resources}: a container or a pod's spec */
+        /** @param holder the container or pod spec that contains {@code resources} */
         static Asked of(JsonNode holder) {
             boolean anything = false;
             boolean guaranteed = true;

@@ -39,7 +39,7 @@ final class JsonPathTest {
     }
 
     @Test
-    void aLongNameIsReadLikeAShortOne() {
+    void longNameIsParsedLikeAShortName() {
         String name = "a".repeat(100_000);
 
         assertThat(JsonPath.parse("." + name).steps()).containsExactly(new JsonPath.Step.Field(name));

@@ -37,7 +37,7 @@ final class StringFormatsTest {
                 "k8s-short-name|my-name|My-Name",
                 "k8s-long-name|my.name|my..name",
             })
-    void aTextFitsItsFormatOrNot(String format, String good, String bad) {
+    void stringIsValidatedAgainstItsFormat(String format, String good, String bad) {
         assertThat(StringFormats.fits(format, good)).as(good).isTrue();
         assertThat(StringFormats.fits(format, bad)).as(bad).isFalse();
         assertThat(StringFormats.fits("made-up", bad)).isTrue();

@@ -33,7 +33,7 @@ final class WebhookConversionTest {
     }
 
     @Test
-    void onlyObjectsOfOtherVersionsAreSentAndAllAtOnce() {
+    void onlyObjectsOfOtherVersionsAreSentInOneRequest() {
         VersionConversion conversion = to(this::relabelled);
         List<ObjectNode> served = conversion.served(List.of(
                 Samples.json(TILL.formatted("v1", "a")),

@@ -35,7 +35,7 @@ final class ResizeRulesTest {
     }
 
     @Test
-    void cpuAndMemoryOfARunningPodMayChangeAndNothingElse() {
+    void onlyCpuAndMemoryOfARunningPodCanChange() {
         String small = REQUESTS.formatted("100m");
         assertThat(resize(pod(small), pod(REQUESTS.formatted("2")))).isEmpty();
         assertThat(resize(pod(small), pod(small + ",'limits':{'memory':'1Gi'}")))
@@ -49,7 +49,7 @@ final class ResizeRulesTest {
     }
 
     @Test
-    void aPodKeepsItsQualityOfService() {
+    void resizeCannotChangeTheQosClass() {
         String limits = ",'limits':{'cpu':'%s','memory':'64Mi'}";
         String guaranteed = REQUESTS.formatted("100m") + limits.formatted("100m");
 

@@ -22,7 +22,7 @@ final class ChangeRing {
     private long bytes;
     private Revision since;
 
-    /** @param since every change after this revision will be in the ring until it falls out */
+    /** @param since the ring holds every change after this revision until the change is evicted */
     ChangeRing(long budgetBytes, Revision since) {
         this.budgetBytes = budgetBytes;
         this.since = since;
@@ -65,7 +65,7 @@ final class ChangeRing {
         }
     }
 
-    /** The position of the first change behind the revision, which must not be before {@link #since}. */
+    /** Returns the position of the first change after the revision, which must not be before {@link #since}. */
     long positionBehind(Revision revision) {
         long low = first;
         long high = next;

@@ -58,8 +58,8 @@ public final class ObjectWatch {
     /**
      * Waits for the next events.
      *
-     * @return empty when nothing was to be seen in time
-     * @throws io.kvorum.apimachinery.status.ApiException 410 when the watcher fell out of the recent changes
+     * @return empty if no event arrived before the timeout
+     * @throws io.kvorum.apimachinery.status.ApiException 410 if the watcher has fallen behind the retained history
      */
     public List<WatchEvent> next(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();

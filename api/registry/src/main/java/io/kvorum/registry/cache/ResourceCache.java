@@ -226,7 +226,7 @@ final class ResourceCache {
         return locked(() -> ring.bytes());
     }
 
-    /** Forgets the older half of the recent changes. */
+    /** Discards the older half of the change history. */
     void halveHistory() {
         lock.lock();
         try {
@@ -275,7 +275,7 @@ final class ResourceCache {
         return objects.snapshot(later(newest, upTo));
     }
 
-    /** A cursor behind the revision; null when not ready. */
+    /** Returns a cursor for the changes after the revision; null if the cache is not ready. */
     @Nullable
     Cursor cursorBehind(Revision revision) {
         return locked(() -> {
@@ -289,7 +289,7 @@ final class ResourceCache {
         });
     }
 
-    /** A cursor at the end, with the objects that are there now; null when not ready. */
+    /** Returns a cursor at the end of the history, with the current objects; null if the cache is not ready. */
     @Nullable
     Cursor cursorWithObjects(Revision upTo) {
         return locked(
@@ -363,7 +363,7 @@ final class ResourceCache {
         return one.isBefore(other) ? other : one;
     }
 
-    /** Runs the load unless another thread does; then waits for that one. */
+    /** Runs the load, or waits for it if another thread is already running it. */
     void loadOnce(Duration timeout, Runnable load) {
         boolean isMine = locked(() -> {
             boolean free = !isBeingLoaded;

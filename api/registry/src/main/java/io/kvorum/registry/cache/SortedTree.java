@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * free.
  */
 public final class SortedTree<V> {
-    /** One side may weigh this many times the other before it is rotated (Adams's delta and gamma). */
+    /** The maximum weight ratio of two sibling subtrees before a rotation (Adams's delta and gamma parameters). */
     private static final int DELTA = 3;
 
     private static final int GAMMA = 2;
@@ -79,7 +79,7 @@ public final class SortedTree<V> {
         return end == null ? size() : rank(end);
     }
 
-    /** The values from this key on, in the order of keys, up to {@code end} exclusive (null: to the last). */
+    /** Returns the values in key order, from {@code start} inclusive to {@code end} exclusive (null for no upper bound). */
     public Iterable<V> from(Bytes start, @Nullable Bytes end) {
         return () -> new Walk<>(root, start, end);
     }

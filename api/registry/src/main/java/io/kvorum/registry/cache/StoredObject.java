@@ -26,7 +26,7 @@ public final class StoredObject {
         return key;
     }
 
-    /** The stored bytes, which hold no resourceVersion. */
+    /** Returns the stored bytes, which contain no resourceVersion. */
     public Bytes value() {
         return value;
     }
@@ -36,12 +36,12 @@ public final class StoredObject {
         return original;
     }
 
-    /** The revision of its last change: its resourceVersion. */
+    /** Returns the revision of the last change, which is the object's resourceVersion. */
     public Revision revision() {
         return revision;
     }
 
-    /** The same bytes as of another revision: how a deletion shows the last state. */
+    /** Returns a copy with another revision, which a deletion uses to report the object's last state. */
     public StoredObject at(Revision other) {
         return new StoredObject(key, value, other);
     }

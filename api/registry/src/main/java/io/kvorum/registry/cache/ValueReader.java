@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public record ValueReader(UnaryOperator<Bytes> toJson, Function<StoreException, ApiException> failures) {
     private static final Logger LOG = LoggerFactory.getLogger(ValueReader.class);
 
-    /** Null when it cannot be read. */
+    /** Returns the decoded object, or null if the value is unreadable. */
     @Nullable
     StoredObject read(KeyValue item) {
         try {

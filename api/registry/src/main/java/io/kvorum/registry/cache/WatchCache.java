@@ -87,12 +87,12 @@ public final class WatchCache implements AutoCloseable {
         caches.values().forEach(ResourceCache::close);
     }
 
-    /** Every change up to this revision is in the caches. */
+    /** Returns the revision up to which the caches contain every change. */
     public Revision upTo() {
         return upTo;
     }
 
-    /** The objects under a type's prefix as the cache has them now. */
+    /** Returns a snapshot of the cached objects under the type's prefix. */
     public ObjectSnapshot objects(ResourceType type) {
         ResourceCache cache = cache(type);
         while (true) {
@@ -153,7 +153,7 @@ public final class WatchCache implements AutoCloseable {
         return bytes;
     }
 
-    /** A watch of the changes behind a revision. */
+    /** Starts a watch for the changes after the revision. */
     public ObjectWatch watchBehind(ResourceType type, KeyRange range, Selection selection, Revision revision) {
         ResourceCache cache = cache(type);
         while (true) {
@@ -225,7 +225,7 @@ public final class WatchCache implements AutoCloseable {
         return known == null ? 0 : (int) known.usage().objects();
     }
 
-    /** The storage prefixes of the resources that are held. */
+    /** Returns the storage prefixes of the cached resources. */
     public Set<String> held() {
         Set<String> prefixes = new TreeSet<>();
         caches.keySet().forEach(prefix -> prefixes.add(prefix.utf8()));
@@ -244,7 +244,7 @@ public final class WatchCache implements AutoCloseable {
                         type, budget.ringBytes(), new ObjectSource(store, values, type, fields.apply(type)), timer));
     }
 
-    /** Reads everything under the prefix; of several threads that need it one does. */
+    /** Loads all objects under the prefix. Concurrent callers share one load. */
     private void load(ResourceCache cache) {
         if (isClosed) {
             throw ApiException.unavailable("the server is shutting down", 1);

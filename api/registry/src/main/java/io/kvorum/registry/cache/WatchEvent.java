@@ -20,7 +20,7 @@ public final class WatchEvent {
     private final Supplier<StoredObject> object;
     private final @Nullable Change change;
 
-    /** @param change null for an object that was there when the watch began */
+    /** @param change null for an object that existed when the watch started */
     WatchEvent(Type type, int length, Supplier<StoredObject> object, @Nullable Change change) {
         this.length = length;
         this.type = type;
@@ -46,12 +46,12 @@ public final class WatchEvent {
         return object.get();
     }
 
-    /** The same event with the object in another form. */
+    /** Returns a copy of this event with another representation of the object. */
     public WatchEvent showing(StoredObject other) {
         return new WatchEvent(type, other.value().length(), () -> other, change);
     }
 
-    /** The event's bytes in one encoding, made by the first watcher that needs them and kept for the others. */
+    /** Returns the encoded event. The first watcher that needs an encoding computes it, and the others reuse it. */
     public Bytes frame(Object encoding, Supplier<Bytes> maker) {
         return change == null ? maker.get() : change.frame(new FrameKey(encoding, type), maker);
     }

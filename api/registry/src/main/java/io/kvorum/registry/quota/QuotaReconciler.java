@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class QuotaReconciler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuotaReconciler.class);
     private static final Duration ALL_EVERY = Duration.ofMinutes(5);
-    /** Many pods that go at once are counted once. */
+    /** The batching delay, so that many simultaneous pod deletions cause one recalculation. */
     private static final Duration TOGETHER = Duration.ofMillis(200);
 
     private final ResourceQuotas quotas;

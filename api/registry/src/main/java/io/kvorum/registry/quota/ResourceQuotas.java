@@ -67,7 +67,7 @@ public final class ResourceQuotas {
     private final List<Semaphore> turns =
             Stream.generate(() -> new Semaphore(1, true)).limit(TURNS).toList();
 
-    /** Revision of the last quota that this server has written. */
+    /** The revision of this server's last ResourceQuota write. */
     private final AtomicLong newest = new AtomicLong();
 
     public ResourceQuotas(
@@ -154,7 +154,7 @@ public final class ResourceQuotas {
                 && hasQuotas(path.namespace());
     }
 
-    /** The same for a change. */
+    /** Returns true if the update requires a recalculation of quota usage. */
     boolean isCountedAgain(ObjectPath path, ObjectNode next, ObjectNode old) {
         GroupVersionResource resource = path.type().id();
         Instant now = clock.instant();
@@ -175,7 +175,7 @@ public final class ResourceQuotas {
                 .items();
     }
 
-    /** The namespaces that have quotas, as far as this server knows. */
+    /** Returns the namespaces that have quotas, according to this server's possibly stale view. */
     List<String> namespaces() {
         return quotas("", known()).stream()
                 .map(quota -> Metadata.of(format().tree(quota)).namespace())
@@ -289,7 +289,7 @@ public final class ResourceQuotas {
         return known.using(total);
     }
 
-    /** One version of each kind. */
+    /** Returns one API version of each stored resource. */
     private Iterable<ResourceType> stored() {
         Map<String, ResourceType> byName = new LinkedHashMap<>();
         kinds.resources().stream()

@@ -17,7 +17,7 @@ public final class IdGenerator {
         this.random = random;
     }
 
-    /** A random (version 4) UUID. */
+    /** Returns a random (version 4) UUID. */
     public String uid() {
         long high = (random.nextLong() & ~0xf000L) | 0x4000L;
         long low = (random.nextLong() & 0x3fff_ffff_ffff_ffffL) | 0x8000_0000_0000_0000L;

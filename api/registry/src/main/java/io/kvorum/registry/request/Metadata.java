@@ -18,7 +18,7 @@ public final class Metadata {
         this.node = node;
     }
 
-    /** Adds the field when it is missing. */
+    /** Returns the object's metadata, adding an empty {@code metadata} field if it is missing. */
     public static Metadata of(ObjectNode object) {
         if (object.get("metadata") instanceof ObjectNode metadata) {
             return new Metadata(metadata);

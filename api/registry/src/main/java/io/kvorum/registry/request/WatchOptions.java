@@ -11,7 +11,7 @@ import io.kvorum.apimachinery.selector.Selection;
 public record WatchOptions(String namespace, Selection selection, String resourceVersion, InitialEvents initialEvents) {
     /** The value of {@code sendInitialEvents}. */
     public enum InitialEvents {
-        /** When the resourceVersion is empty or 0. */
+        /** Sends initial events only if the resourceVersion is empty or 0. */
         AS_THE_VERSION_SAYS,
         ALWAYS,
         NEVER

@@ -19,7 +19,7 @@ public enum WriteScope {
     RESIZE,
     /** Only the metadata and {@code status.conditions} of a CertificateSigningRequest. */
     APPROVAL,
-    /** Whatever the server itself changes, such as a binding; no new generation. */
+    /** A change by the server itself, such as a binding. Does not increment the generation. */
     SERVER;
 
     /** Returns the old object with this part of the new one. Modifies neither when it builds a new tree. */

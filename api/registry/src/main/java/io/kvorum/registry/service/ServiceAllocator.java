@@ -157,7 +157,7 @@ public final class ServiceAllocator {
         }
     }
 
-    /** The cluster's own ranges, then those of further ServiceCIDRs that are there to stay. */
+    /** Returns the cluster's configured ranges, then those of additional ServiceCIDRs that are not being deleted. */
     private List<ServiceRange> allRanges() {
         List<ServiceRange> all = new ArrayList<>(ranges);
         for (ObjectNode each : StoredServices.cidrs(store)) {

@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /** A service CIDR. Its network address and IPv4 broadcast address are never allocated. Thread-safe. */
 public record ServiceRange(IpNetwork network) {
-    /** More than this is never searched; upstream bounds an IPv6 range so too. */
+    /** Limits the size of the searched range, as upstream does for an IPv6 range. */
     private static final int MAX_BITS = 20;
 
     public static ServiceRange parse(String cidr) {
@@ -37,7 +37,7 @@ public record ServiceRange(IpNetwork network) {
         return address(first + 1 + (long) (random.nextDouble() * (size() - first)));
     }
 
-    /** @param offset 1 for the first address behind the network's own */
+    /** @param offset 1 for the first address after the network address */
     public String address(long offset) {
         return network.addressAt(offset);
     }

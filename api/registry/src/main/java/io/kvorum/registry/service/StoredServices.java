@@ -42,7 +42,7 @@ final class StoredServices {
             try {
                 objects.add(ObjectFormat.parse(StoredValue.toJson(item.value())));
             } catch (UnreadableValue e) {
-                // The watch cache names it in the log.
+                // The watch cache logs the unreadable object.
             }
         }
         return objects;

@@ -63,7 +63,7 @@ public final class ObjectFormat {
         return Bytes.utf8("{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":{".formatted(kind, apiVersion));
     }
 
-    /** The object as the served version has it, with its resourceVersion; the caller owns the tree. */
+    /** Returns the object in the served version, with its resourceVersion. The caller owns the tree. */
     public ObjectNode tree(StoredObject object) {
         boolean isServed = isServedAsStored(object);
         boolean isSent = !object.value().startsWith(head) && conversion.isRemote();
@@ -137,7 +137,7 @@ public final class ObjectFormat {
         return conversion.isRemote() ? at(object.revision(), parse(object.value())) : tree(object);
     }
 
-    /** The stored form of what {@link #treeToDelete} gave. */
+    /** Encodes a result of {@link #treeToDelete} for storage. */
     public Bytes encodeDeleted(ObjectNode marked) {
         return conversion.isRemote() ? ordered(marked) : encode(marked);
     }
@@ -197,7 +197,7 @@ public final class ObjectFormat {
         }
     }
 
-    /** Writes the served JSON; the stored bytes go out as they are where the version is the stored one. */
+    /** Writes the served JSON. If the served version is the storage version, writes the stored bytes without conversion. */
     public void write(StoredObject object, OutputStream out) throws IOException {
         if (isServedAsStored(object) && object.revision().value() > 0) {
             head.writeTo(out);
@@ -208,7 +208,7 @@ public final class ObjectFormat {
         }
     }
 
-    /** As {@link #write}, but without kind and apiVersion, which the items of most lists leave to the list. */
+    /** Writes like {@link #write}, but without kind and apiVersion, which the items of most lists omit. */
     public void writeItem(StoredObject object, OutputStream out) throws IOException {
         if (kind.isNamedInLists()) {
             write(object, out);

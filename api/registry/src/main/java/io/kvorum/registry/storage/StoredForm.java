@@ -34,7 +34,7 @@ final class StoredForm {
                         .isPresent();
     }
 
-    /** Changes the object in place. */
+    /** Upgrades the object in place. */
     static void upgrade(ObjectNode object) {
         if (Tree.text(object, "apiVersion").equals(APPS)) {
             if (Tree.text(object, "kind").equals(REVISION)) {

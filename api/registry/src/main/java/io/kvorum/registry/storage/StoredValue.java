@@ -30,7 +30,7 @@ public final class StoredValue {
 
     private StoredValue() {}
 
-    /** @throws UnreadableValue when it is no object that this release can read */
+    /** @throws UnreadableValue if the value is not an object that this release can read */
     public static Bytes toJson(Bytes value) {
         if (value.startsWith(PROTOBUF_MAGIC)) {
             return upgraded(fromProtobuf(value));
@@ -102,7 +102,7 @@ public final class StoredValue {
         return current(object);
     }
 
-    /** The version that objects of the kind are stored in today, where it has other fields than one of before. */
+    /** Converts the object to the current storage version if its older version has different fields. */
     private static ObjectNode current(ObjectNode object) {
         boolean isOldAutoscaler = Tree.text(object, "apiVersion").equals("autoscaling/v1")
                 && Tree.text(object, "kind").equals("HorizontalPodAutoscaler");

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads single objects, and writes them with compare-and-swap. Thread-safe. */
 public final class Transactions {
     private static final Sealed NOTHING = new Sealed(Bytes.EMPTY, List.of());
-    /** The cluster's keys change a few times in a row at most. */
+    /** The maximum number of attempts when the encryption keys change during a write. They change only a few times in a row. */
     private static final int SEAL_TRIES = 10;
 
     private final Store store;

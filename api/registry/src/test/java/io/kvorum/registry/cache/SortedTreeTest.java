@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class SortedTreeTest {
     @Test
-    void itHoldsWhatASortedMapHoldsAndOldVersionsStay() {
+    void treeMatchesASortedMapAndKeepsOldVersions() {
         for (long seed = 1; seed <= 30; seed++) {
             Random random = new Random(seed);
             TreeMap<Key, Integer> model = new TreeMap<>();

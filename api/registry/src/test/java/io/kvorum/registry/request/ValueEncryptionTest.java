@@ -99,7 +99,7 @@ class ValueEncryptionTest {
     }
 
     @Test
-    void aWriteThatLostARaceAsWellIsNotRepeated() {
+    void writeThatAlsoHadAConflictIsNotRetried() {
         agreeOn("2");
         cluster.create(SECRETS, secret("1"));
 

@@ -72,7 +72,7 @@ public class StoredValueTest {
     }
 
     @Test
-    void anAutoscalerOfTheFirstVersionKeepsItsTarget() {
+    void v1AutoscalerKeepsItsTarget() {
         ObjectNode object = read(protobuf("io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler", """
             {'apiVersion':'autoscaling/v1','kind':'HorizontalPodAutoscaler','metadata':{'name':'a'},
              'spec':{'maxReplicas':3,'scaleTargetRef':{'kind':'Deployment','name':'web'},
@@ -86,7 +86,7 @@ public class StoredValueTest {
     }
 
     @Test
-    void aVersionWithOtherFieldsIsNotGuessedAt() {
+    void versionWithDifferentFieldsIsNotConverted() {
         assertThatThrownBy(() -> read(protobuf(
                         "io.k8s.api.networking.v1.Ingress",
                         "{'apiVersion':'networking.k8s.io/v1beta1','kind':'Ingress','metadata':{'name':'a'}}")))
@@ -105,12 +105,12 @@ public class StoredValueTest {
                 "{\"metadata\":{\"name\":\"a\"}",
                 "{\"metadata\":{}}"
             })
-    void whatIsNoObjectIsNamedAsSuch(String value) {
+    void valueThatIsNotAnObjectIsReported(String value) {
         assertThatThrownBy(() -> StoredValue.toJson(Bytes.utf8(value))).isInstanceOf(UnreadableValue.class);
     }
 
     @Test
-    void damagedProtobufIsReadOrNamedAsSuchButNeverFailsOtherwise() {
+    void corruptProtobufIsDecodedOrReportedAsCorrupt() {
         byte[] whole = CODEC.encode(Cluster.pod("a"));
         Random random = new Random(7);
         for (int i = 0; i < 5000; i++) {

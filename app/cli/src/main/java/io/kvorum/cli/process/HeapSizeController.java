@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 public final class HeapSizeController implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
     private static final Duration FIRST_LOOK = Duration.ofSeconds(4);
-    /** A collection that frees less is not worth its pause. */
+    /** The minimum old generation growth that triggers a full collection; freeing less does not justify the pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
     /** Growth that triggers a collection before the next check. */
     private static final long ALERT_GROWTH_BYTES = 48L << 20;

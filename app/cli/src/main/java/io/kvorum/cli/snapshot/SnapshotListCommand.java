@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** {@code etcd-snapshot list}. */
+/** The command {@code etcd-snapshot list}. */
 @Command(
         name = "list",
         aliases = {"ls", "l"},

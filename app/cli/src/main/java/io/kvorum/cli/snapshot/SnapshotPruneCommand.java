@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code etcd-snapshot prune}. */
+/** The command {@code etcd-snapshot prune}. */
 @Command(
         name = "prune",
         mixinStandardHelpOptions = true,

@@ -48,7 +48,7 @@ final class TrainingClient implements AutoCloseable {
         return send("GET", path, accept, accept, new byte[0]);
     }
 
-    /** @param body JSON with single quotes */
+    /** @param body JSON written with single quotes instead of double quotes */
     byte[] create(String path, String body) throws IOException, InterruptedException {
         return send("POST", path, JSON, JSON, json(body));
     }

@@ -15,7 +15,7 @@ final class SerialHeapTest {
     private static final long MB = 1 << 20;
 
     @Test
-    void theYoungGenerationHasASizeForIdlingAndOneForLoad() throws IOException, InterruptedException {
+    void youngGenerationHasSeparateSizesForIdleAndLoad() throws IOException, InterruptedException {
         List<Long> sizes = edenSizes("@../../dist/launcher/jvm.options", "@../../dist/launcher/server.options");
 
         assertThat(sizes).hasSize(3);
@@ -25,7 +25,7 @@ final class SerialHeapTest {
     }
 
     @Test
-    void anotherCollectorIsLeftAlone() throws IOException, InterruptedException {
+    void otherGarbageCollectorsAreNotTuned() throws IOException, InterruptedException {
         assertThat(edenSizes("-XX:+UseParallelGC")).isEmpty();
     }
 

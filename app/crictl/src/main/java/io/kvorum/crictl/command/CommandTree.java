@@ -67,7 +67,7 @@ public final class CommandTree {
         }
     }
 
-    /** The tree with every command, for help and completion. */
+    /** Returns the full command tree, for help and completion. */
     static CommandLine everything(Session session) {
         return build(new RootCommand(), session, name -> true);
     }

@@ -36,7 +36,7 @@ public final class Documents {
 
     private static void write(JsonNode node, String line, StringBuilder text) {
         if (node.isEmpty() || !node.isContainer()) {
-            text.append(node); // a scalar, {} or []
+            text.append(node); // the value is a scalar, {} or []
             return;
         }
         String inner = line + INDENT;

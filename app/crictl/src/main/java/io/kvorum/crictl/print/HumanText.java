@@ -52,7 +52,7 @@ public final class HumanText {
         return duration.toHours() / 24 / 365 + " years";
     }
 
-    /** A size with four digits at most, such as {@code 4.567MB}. */
+    /** Formats a size with at most four digits, such as {@code 4.567MB}. */
     public static String size(long bytes) {
         return size(bytes, 4);
     }
@@ -71,7 +71,7 @@ public final class HumanText {
         return rounded.toPlainString() + UNITS.get(unit);
     }
 
-    /** The first 13 characters, without the prefix. */
+    /** Returns the first 13 characters of the ID, without the prefix. */
     public static String shortId(String id, String prefix) {
         String bare = id.startsWith(prefix) ? id.substring(prefix.length()) : id;
         return bare.length() > SHORT_ID ? bare.substring(0, SHORT_ID) : bare;

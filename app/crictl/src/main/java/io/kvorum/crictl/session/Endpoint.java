@@ -13,7 +13,7 @@ import java.util.Optional;
 public record Endpoint(Path socket) {
     private static final String SCHEME = "unix://";
 
-    /** Reads {@code unix:///path}, or a bare path. */
+    /** Parses {@code unix:///path} or a plain path. */
     public static Endpoint parse(String text) {
         if (text.startsWith(SCHEME + "/")) {
             return new Endpoint(Path.of(text.substring(SCHEME.length())));

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Finds the server process, which holds the lock of the data directory. */
 final class ServerProcess {
-    /** {@code 1: POSIX  ADVISORY  WRITE 4711 fd:01:1234567 0 EOF}: the process, then the file's inode. */
+    /** Captures the process ID and the file's inode from a line such as {@code 1: POSIX  ADVISORY  WRITE 4711 fd:01:1234567 0 EOF}. */
     private static final Pattern LOCK = Pattern.compile("WRITE (\\d+) [0-9a-f]+:[0-9a-f]+:(\\d+) ");
 
     private ServerProcess() {}

@@ -30,7 +30,7 @@ public final class PortForward {
 
     /** @param local 0 for any free port */
     public record Ports(int local, int remote) {
-        /** Reads {@code LOCAL:REMOTE}, {@code :REMOTE} or {@code BOTH}. */
+        /** Parses {@code LOCAL:REMOTE}, {@code :REMOTE} or a single port that is used for both. */
         public static Ports parse(String text) {
             if (!text.matches("(\\d{0,5}:)?\\d{1,5}")) {
                 throw new Failure("a port must have the form [LOCAL:]REMOTE, not \"%s\"".formatted(text));

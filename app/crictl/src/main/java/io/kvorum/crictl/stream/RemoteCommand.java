@@ -102,7 +102,7 @@ public final class RemoteCommand {
         sizes.send(text, text.length);
     }
 
-    /** Reads the status that closes a command, such as {@code {"status":"Failure","reason":"NonZeroExitCode",...}}. */
+    /** Returns the exit code from a command's final status, such as {@code {"status":"Failure","reason":"NonZeroExitCode",...}}. */
     static int exitCode(String verdict) {
         if (verdict.isBlank()) {
             throw new Failure("the connection to the command was lost");

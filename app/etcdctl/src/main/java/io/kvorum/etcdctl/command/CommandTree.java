@@ -86,7 +86,7 @@ public final class CommandTree {
         }
     }
 
-    /** The tree with every command, for help and completion. */
+    /** Returns the full command tree, for help and completion. */
     static CommandLine everything(RootCommand root, Session session) {
         return build(root, session, name -> true);
     }

@@ -8,7 +8,7 @@ public final class Ranges {
 
     private Ranges() {}
 
-    /** A permission's range as {@code role get} shows it. */
+    /** Formats a permission's key range as {@code role get} shows it. */
     static String text(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return key.toStringUtf8();

@@ -40,7 +40,7 @@ public final class PasswordPrompt {
         return line;
     }
 
-    /** One line, read byte by byte so that what follows stays in the stream. */
+    /** Reads one line byte by byte, so that the following input stays in the stream. */
     public static String readLine(InputStream in) {
         try {
             var line = new java.io.ByteArrayOutputStream();

@@ -93,7 +93,7 @@ final class Endpoint implements AutoCloseable {
     private Socket connect(long end) throws IOException, GeneralSecurityException {
         IOException last = new IOException("no address of " + host);
         for (InetAddress address : InetAddress.getAllByName(host)) {
-            // a channel's socket, since its reads can be interrupted
+            // uses a SocketChannel, because its reads can be interrupted
             Socket socket = SocketChannel.open().socket();
             try {
                 socket.connect(new InetSocketAddress(address, port), milliseconds(end));

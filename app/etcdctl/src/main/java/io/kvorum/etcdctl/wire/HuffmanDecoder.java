@@ -10,7 +10,7 @@ import java.io.IOException;
 final class HuffmanDecoder {
     private static final int LONGEST = 30;
     private static final int END_OF_STRING = 256;
-    /** The length of each byte's code: a is 5 bits, b is 6. */
+    /** The length of each byte's Huffman code, as a letter: a means 5 bits, b means 6, and so on. */
     private static final String LENGTHS = "isxxxxxxxtzxxzxxxxxxxxzxxxxxxxxxbffhibdgffdgdbbbaaabbbbbbbcdkbhf"
             + "ibccccccccccccccccccccccdcdioijbkabababbbaccbbbabcbaabccccckgjix"
             + "prpprrrsrssssststtrstssssqrsrsstrqprrssqsrrtqrssqqrqsrssprrrsrrs"

@@ -67,7 +67,7 @@ final class TlsFiles {
         return tls.build();
     }
 
-    /** For sockets. */
+    /** Creates the TLS context for sockets. */
     SSLContext context() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(identity, trust, null);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** One call on a claimed {@link UnaryConnection}. It runs synchronously when the caller half-closes it. */
 final class UnaryCall<Q, A> extends ClientCall<Q, A> {
     private static final long FOR_EVER = TimeUnit.DAYS.toNanos(10_000);
-    private static final int MAX_MILLISECONDS = 99_999_999; // eight digits
+    private static final int MAX_MILLISECONDS = 99_999_999; // grpc-timeout allows at most eight digits
     private static final List<byte[]> ALWAYS = List.of(
             "te".getBytes(US_ASCII),
             "trailers".getBytes(US_ASCII),

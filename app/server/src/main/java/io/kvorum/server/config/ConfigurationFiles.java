@@ -69,7 +69,7 @@ public final class ConfigurationFiles {
             try {
                 document.entries().forEach((key, value) -> add(file, document, key, value));
             } catch (NoSuchFileException e) {
-                return; // removed since it was listed
+                return; // the file was removed after it was listed
             } catch (IOException e) {
                 problems.add("cannot read %s: %s".formatted(file, e.getMessage()));
             } catch (ConfigurationProblems e) {

@@ -32,9 +32,9 @@ public record Option<T>(
     public enum Kind {
         /** One value; the last one applies. */
         VALUE,
-        /** Like VALUE, but never shown. */
+        /** Like VALUE, but the value is never displayed. */
         SECRET,
-        /** True when given without a value. */
+        /** A boolean flag, which is true when given without a value. */
         SWITCH,
         /** Several values, repeated or separated by commas. */
         LIST,

@@ -227,7 +227,7 @@ public final class ServerConfigReader {
                 critical(network));
     }
 
-    /** The server to join; null for none. */
+    /** Returns the server to join, or null if there is none. */
     @Nullable
     URI server() {
         return settings.isSet(ServerOptions.SERVER)

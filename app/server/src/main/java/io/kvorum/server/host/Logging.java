@@ -112,7 +112,7 @@ public final class Logging {
         }
         root.setLevel(isVerbose ? Level.DEBUG : Level.INFO);
         QUIET.forEach(name -> context.getLogger(name).setLevel(isVerbose ? Level.INFO : Level.WARN));
-        // kinds of version v1alpha1, such as Traefik's, are served on purpose
+        // v1alpha1 kinds, such as Traefik's, are served intentionally
         context.getLogger("io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils")
                 .setLevel(Level.ERROR);
         context.getLogger("io.netty.bootstrap").setLevel(Level.ERROR);

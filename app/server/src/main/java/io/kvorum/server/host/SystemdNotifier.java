@@ -51,7 +51,7 @@ public final class SystemdNotifier {
         say("EXTEND_TIMEOUT_USEC=" + time.toMillis() * 1000);
     }
 
-    /** One line for {@code systemctl status}. */
+    /** Sets the status line that {@code systemctl status} shows. */
     public void status(String line) {
         say("STATUS=" + line.replace('\n', ' '));
     }

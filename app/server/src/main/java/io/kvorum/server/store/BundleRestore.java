@@ -25,7 +25,7 @@ public final class BundleRestore {
     private final Path dataDirectory;
     private final Map<String, String> environment;
 
-    /** @param configFile such as {@code /etc/rancher/k3s/config.yaml} */
+    /** @param configFile the configuration file, such as {@code /etc/rancher/k3s/config.yaml} */
     public BundleRestore(Path configFile, Path dataDirectory, Map<String, String> environment) {
         this.configFile = configFile;
         this.dataDirectory = dataDirectory;

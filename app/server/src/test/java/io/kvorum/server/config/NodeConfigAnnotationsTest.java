@@ -16,7 +16,7 @@ class NodeConfigAnnotationsTest {
     private Path directory;
 
     @Test
-    void aNodeShowsFilesFlagsAndVariablesAsK3sDoes() throws IOException {
+    void annotationsShowFilesFlagsAndVariablesAsInK3s() throws IOException {
         Files.writeString(directory.resolve("config.yaml"), """
                 disable: [traefik, servicelb]
                 write-kubeconfig-mode: 644
@@ -36,7 +36,7 @@ class NodeConfigAnnotationsTest {
 
     /** The expected value comes from {@code printf '["server"]{}' | sha256sum | xxd -r -p | base32}. */
     @Test
-    void theHashIsThatOfBothTexts() {
+    void hashCoversBothAnnotations() {
         assertThat(annotations(List.of(), Map.of()))
                 .containsEntry("k3s.io/node-config-hash", "MLFMUCBMRVINLJJKSG32TOUFWB4CN55GMSNY25AZPESQXZCYRN2A====");
     }

@@ -43,7 +43,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aVirtualAddressIsInTheCertificateOfTheApi() {
+    void apiServerCertificateIncludesTheVirtualAddress() {
         ServerConfig config = read(List.of("--virtual-ip", "10.0.0.100", "--tls-san", "edge.local"), Map.of());
 
         assertThat(config.listener().virtualAddress()).isEqualTo("10.0.0.100");
@@ -157,7 +157,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void allProblemsAreReportedAtOnceWithTheNearestSpelling() {
+    void allErrorsAreReportedTogetherWithSpellingSuggestions() {
         ConfigurationProblems problems = catchThrowableOfType(
                 ConfigurationProblems.class,
                 () -> read(
@@ -302,7 +302,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void theDatastoreIsNamedByK3ssVariables() {
+    void datastoreIsConfiguredByK3sEnvironmentVariables() {
         ServerConfig config = read(
                 List.of(),
                 Map.of(
@@ -318,7 +318,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aNodesNameMayBeGivenInCapitals() {
+    void nodeNameMayContainUppercaseLetters() {
         assertThat(read(List.of("--node-name", "Server-1"), Map.of()).node().name())
                 .isEqualTo("server-1");
     }
@@ -346,7 +346,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aBucketIsReachedThroughTheProxyThatTheEnvironmentNames() {
+    void s3UsesTheProxyFromTheEnvironment() {
         Map<String, String> environment =
                 Map.of("HTTPS_PROXY", "http://shop:s3cret@proxy.example:3128", "NO_PROXY", "10.0.0.0/8,192.168.0.0/16");
 
@@ -365,7 +365,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aBucketMustBeNamedUnlessASecretDoes() {
+    void bucketIsRequiredUnlessASecretProvidesIt() {
         assertThatThrownBy(() -> read(List.of("--etcd-s3"), Map.of()))
                 .isInstanceOf(ConfigurationProblems.class)
                 .hasMessageContaining("--etcd-s3-bucket");

@@ -56,7 +56,7 @@ final class SystemdNotifierTest {
     }
 
     @Test
-    void withoutAServiceManagerNothingHappens() {
+    void notifyIsANoOpWithoutSystemd() {
         new SystemdNotifier(null).ready();
         assertThat(directory).isEmptyDirectory();
     }

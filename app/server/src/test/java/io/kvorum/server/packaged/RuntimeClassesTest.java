@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RuntimeClassesTest {
     @Test
-    void aPodCanChooseEachRuntimeThatNodesConfigureByItsOwnName() {
+    void podCanSelectEachConfiguredRuntimeByName() {
         assertThat(RuntimeClasses.all())
                 .extracting(each -> each.getMetadata().getName() + " -> " + each.getHandler())
                 .contains("crun -> crun", "nvidia -> nvidia", "spin -> spin");

@@ -113,7 +113,7 @@ class DatastoreMigrationTest {
     }
 
     @Test
-    void aSnapshotOfTheFileIsRestoredIntoAnEmbeddedEtcdThoughTheFileIsDamaged() throws Exception {
+    void sqliteSnapshotIsRestoredIntoEmbeddedEtcdDespiteACorruptDatabase() throws Exception {
         Path snapshot = directory.resolve("saved.db");
         try (Store store =
                 SqlStore.open(Datastore.defaultIn(directory.resolve("server")), SqlSettings.DEFAULT, CLOCK)) {

@@ -126,7 +126,7 @@ class ServerJoinTest {
     }
 
     @Test
-    void aCriticalSettingThatDiffersIsNamedWithBothValues() {
+    void mismatchedCriticalSettingIsReportedWithBothValues() {
         assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.99.0.0/16"))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("--cluster-cidr is \"10.52.0.0/16\" in the cluster and \"10.99.0.0/16\" here");
@@ -134,7 +134,7 @@ class ServerJoinTest {
     }
 
     @Test
-    void anotherAgentTokenIsNamedAndNotShown() {
+    void mismatchedAgentTokenIsReportedWithoutItsValue() {
         assertThatThrownBy(() -> prepare("secret", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "others"))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("--agent-token in the cluster is different from this server's");
@@ -168,7 +168,7 @@ class ServerJoinTest {
     }
 
     @Test
-    void aKnownServersAddressIsNotTrustedWithTheTokenWhenAnotherClusterHasIt() throws IOException {
+    void tokenIsNotSentToAKnownAddressThatNowBelongsToAnotherCluster() throws IOException {
         leave("K10%s::server:secret".formatted("ab".repeat(32)));
 
         assertThatThrownBy(() ->

@@ -32,7 +32,7 @@ final class ManagedFields {
             return operation.equals(APPLY);
         }
 
-        /** An applier is the same whatever version it applies in. */
+        /** Returns true if both entries belong to the same manager. The API version is ignored for Apply entries. */
         boolean isSameAs(Entry other) {
             return manager.equals(other.manager)
                     && operation.equals(other.operation)
@@ -104,7 +104,7 @@ final class ManagedFields {
         entries.add(entry);
     }
 
-    /** Folds the oldest updates beyond the limit. */
+    /** Merges the oldest Update entries that exceed the limit. */
     private void fold() {
         if (entries.size() <= MAX_UPDATES) {
             return;
@@ -127,7 +127,7 @@ final class ManagedFields {
         entries.add(new Entry(OLDEST, UPDATE, last.apiVersion(), "", last.time(), fields));
     }
 
-    /** Appliers first, then by time and name, as upstream shows them. */
+    /** Returns the entries in upstream's order: Apply entries first, then by time and name. */
     ArrayNode toJson() {
         entries.removeIf(entry -> entry.fields().isEmpty());
         fold();

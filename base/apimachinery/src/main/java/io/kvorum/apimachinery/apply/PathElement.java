@@ -27,7 +27,7 @@ final class PathElement {
         return element.substring(FIELD.length());
     }
 
-    /** @param keys sorted, so that equal keys are equal text */
+    /** @param keys the key fields, sorted so that equal keys produce the same text */
     static String keys(SortedMap<String, JsonNode> keys) {
         ObjectNode json = Tree.object();
         keys.forEach(json::set);

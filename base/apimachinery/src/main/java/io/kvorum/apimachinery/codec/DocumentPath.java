@@ -18,12 +18,12 @@ record DocumentPath(@Nullable DocumentPath parent, String name, boolean isIndex)
         return new DocumentPath(this, "[" + index + "]", true);
     }
 
-    /** Such as {@code spec.containers[0].image}. */
+    /** Returns the path with list indexes, such as {@code spec.containers[0].image}. */
     String indexed() {
         return text(true);
     }
 
-    /** Such as {@code spec.containers.image}, as Go's JSON errors name it. */
+    /** Returns the path without list indexes, as in Go's JSON errors: {@code spec.containers.image}. */
     String plain() {
         return text(false);
     }

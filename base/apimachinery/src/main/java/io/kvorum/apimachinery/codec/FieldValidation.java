@@ -13,9 +13,9 @@ public enum FieldValidation {
     STRICT;
 
     /**
-     * Reads the query parameter; empty means upstream's default, a warning.
+     * Parses the query parameter. An empty value selects upstream's default, Warn.
      *
-     * @throws ApiException 422 for another value
+     * @throws ApiException 422 for an unknown value
      */
     public static FieldValidation parse(String parameter) {
         return switch (parameter) {

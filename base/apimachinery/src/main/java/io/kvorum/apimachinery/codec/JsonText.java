@@ -17,7 +17,7 @@ public final class JsonText {
 
     private JsonText() {}
 
-    /** The bytes of an object as it is stored and sent. */
+    /** Serializes an object in the form in which it is stored and sent. */
     public static byte[] bytes(ObjectNode object) {
         return MAPPER.writeValueAsBytes(ordered(object));
     }
@@ -31,7 +31,7 @@ public final class JsonText {
         return PRETTY.writeValueAsBytes(ordered(object));
     }
 
-    /** Identity and metadata come first, so that a scan for labels can stop early. */
+    /** Puts apiVersion, kind and metadata first, so that a scan for labels can stop early. */
     private static ObjectNode ordered(ObjectNode object) {
         ObjectNode ordered = Tree.object();
         for (String field : FIRST) {

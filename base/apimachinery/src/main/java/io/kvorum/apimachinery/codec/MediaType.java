@@ -20,7 +20,7 @@ public record MediaType(String type, String subtype, SortedMap<String, String> p
         parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
     }
 
-    /** Such as {@code application/json}. */
+    /** Returns the type and subtype, such as {@code application/json}. */
     public String name() {
         return type + "/" + subtype;
     }
@@ -36,7 +36,7 @@ public record MediaType(String type, String subtype, SortedMap<String, String> p
                 && (subtype.equals("*") || subtype.equals(mediaType.substring(slash + 1)));
     }
 
-    /** Reads one media type; one without a slash gets an empty subtype. */
+    /** Parses one media type. The subtype is empty if there is no slash. */
     public static MediaType parse(String text) {
         List<String> parts = split(text, ';');
         String name = parts.getFirst().strip().toLowerCase(Locale.ROOT);
@@ -55,7 +55,7 @@ public record MediaType(String type, String subtype, SortedMap<String, String> p
                 : new MediaType(name.substring(0, slash), name.substring(slash + 1), parameters, quality);
     }
 
-    /** Reads an Accept header: the acceptable types, best first, in the given order among equals. */
+    /** Parses an Accept header and returns the acceptable types, most preferred first. Ties keep the header's order. */
     public static List<MediaType> parseAccept(String header) {
         return split(header, ',').stream()
                 .filter(part -> !part.isBlank())
@@ -78,7 +78,7 @@ public record MediaType(String type, String subtype, SortedMap<String, String> p
         return isQuoted ? value.substring(1, value.length() - 1).replace("\\", "") : value;
     }
 
-    /** Splits outside of quotes. */
+    /** Splits the text at each separator that is not inside quotes. */
     private static List<String> split(String text, char separator) {
         List<String> parts = new ArrayList<>();
         boolean isQuoted = false;

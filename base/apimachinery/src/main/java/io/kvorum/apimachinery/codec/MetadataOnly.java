@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MetadataOnly {
     private MetadataOnly() {}
 
-    /** @param version of meta.k8s.io, {@code v1} or {@code v1beta1} */
+    /** @param version the meta.k8s.io version, {@code v1} or {@code v1beta1} */
     public static ObjectNode of(ObjectNode object, String version) {
         ObjectNode reduced = Tree.object();
         reduced.put("kind", "PartialObjectMetadata");

@@ -39,7 +39,7 @@ public final class ObjectScanner {
     private final Wanted root = new Wanted();
     private final int fieldCount;
 
-    /** @param paths dotted, such as {@code spec.nodeName}; lists cannot be entered */
+    /** @param paths dot-separated field paths, such as {@code spec.nodeName}; a path cannot lead into a list */
     public ObjectScanner(Collection<String> paths) {
         for (String path : paths) {
             Wanted wanted = root;

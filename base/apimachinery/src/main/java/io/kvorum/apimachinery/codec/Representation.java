@@ -6,8 +6,8 @@ public enum Representation {
     OBJECT,
     /** Rows and columns: {@code as=Table}. */
     TABLE,
-    /** {@code as=PartialObjectMetadata} */
+    /** Only the object's metadata, requested with {@code as=PartialObjectMetadata}. */
     METADATA,
-    /** {@code as=PartialObjectMetadataList} */
+    /** Only the metadata of a list's items, requested with {@code as=PartialObjectMetadataList}. */
     METADATA_LIST
 }

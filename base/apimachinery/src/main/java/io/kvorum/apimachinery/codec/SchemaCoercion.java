@@ -35,7 +35,7 @@ final class SchemaCoercion {
         return unknown;
     }
 
-    /** @throws TypeMismatch at the first value that its field cannot hold */
+    /** @throws TypeMismatch for the first value that does not match its field's type */
     void conform(ObjectNode object, String schemaName) {
         object(object, schemaName, DocumentPath.ROOT);
     }
@@ -105,7 +105,7 @@ final class SchemaCoercion {
         }
     }
 
-    /** Upstream never writes an optional list or map that is empty, nor an empty text in metadata. */
+    /** Returns true for values that upstream omits: empty optional lists and maps, and empty strings in metadata. */
     private static boolean isLeftOut(JsonNode value, Field field, String schemaName) {
         return switch (field.type()) {
             case FieldType.ListOf _, FieldType.MapOf _ ->
@@ -118,7 +118,7 @@ final class SchemaCoercion {
         };
     }
 
-    /** The value in its canonical form; containers are changed in place. */
+    /** Returns the value in canonical form. Objects and arrays are modified in place. */
     private JsonNode value(JsonNode value, FieldType type, String struct, DocumentPath at) {
         return switch (type) {
             case FieldType.Scalar scalar -> ScalarForm.canonical(value, scalar, struct, at);

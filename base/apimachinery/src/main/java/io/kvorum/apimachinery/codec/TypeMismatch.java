@@ -33,7 +33,7 @@ final class TypeMismatch extends RuntimeException {
         };
     }
 
-    /** {@code Pod} of {@code io.k8s.api.core.v1.Pod}. */
+    /** Returns the type name, such as {@code Pod} for {@code io.k8s.api.core.v1.Pod}. */
     static String shortName(String schema) {
         return schema.substring(schema.lastIndexOf('.') + 1);
     }
@@ -64,7 +64,7 @@ final class TypeMismatch extends RuntimeException {
         };
     }
 
-    /** {@code v1.Container} of {@code io.k8s.api.core.v1.Container}. */
+    /** Returns the type name with its Go package, such as {@code v1.Container} for {@code io.k8s.api.core.v1.Container}. */
     private static String packaged(String schema) {
         int last = schema.lastIndexOf('.');
         int before = last < 0 ? -1 : schema.lastIndexOf('.', last - 1);

@@ -31,9 +31,9 @@ public final class DiscoveryDocuments {
     }
 
     /**
-     * {@code /api}: the versions of the core group.
+     * Returns the {@code /api} document, which lists the versions of the core group.
      *
-     * @param serverAddress host and port that clients of any address should use
+     * @param serverAddress the host and port advertised to all clients
      */
     public ObjectNode coreVersions(String serverAddress) {
         ObjectNode document = JSON.objectNode().put("kind", "APIVersions");
@@ -46,7 +46,7 @@ public final class DiscoveryDocuments {
         return document;
     }
 
-    /** {@code /apis}: all groups but the core. */
+    /** Returns the {@code /apis} document, which lists all groups except the core group. */
     public ObjectNode groups() {
         ObjectNode document = JSON.objectNode().put("kind", "APIGroupList").put("apiVersion", "v1");
         ArrayNode groups = document.putArray("groups");
@@ -77,12 +77,12 @@ public final class DiscoveryDocuments {
         return Optional.of(ResourceList.of(catalogue, groupVersion));
     }
 
-    /** {@code /api} as an APIGroupDiscoveryList of apidiscovery.k8s.io/v2. */
+    /** Returns {@code /api} as an APIGroupDiscoveryList of apidiscovery.k8s.io/v2. */
     public ObjectNode aggregatedCore() {
         return aggregated(true);
     }
 
-    /** {@code /apis} as an APIGroupDiscoveryList of apidiscovery.k8s.io/v2. */
+    /** Returns {@code /apis} as an APIGroupDiscoveryList of apidiscovery.k8s.io/v2. */
     public ObjectNode aggregatedGroups() {
         return aggregated(false);
     }

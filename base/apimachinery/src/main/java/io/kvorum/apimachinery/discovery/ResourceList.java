@@ -65,7 +65,7 @@ final class ResourceList {
         words.forEach(array::add);
     }
 
-    /** As upstream's: the first eight bytes of the SHA-256 of the group, version and kind it is stored in. */
+    /** Computes the hash as upstream does: the first eight bytes of the SHA-256 of the storage group, version and kind. */
     private static String storageVersionHash(ResourceType type, Catalogue catalogue) {
         ResourceType stored = catalogue.storedAs(type);
         String text = stored.id().group() + "/" + stored.id().version() + "/" + stored.kind();

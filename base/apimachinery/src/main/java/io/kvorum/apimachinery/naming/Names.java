@@ -53,7 +53,7 @@ public final class Names {
                 : complaints;
     }
 
-    /** Starts with a letter, as a kind's or version's name. */
+    /** Validates an RFC 1035 label, such as a kind or version name, which must start with a letter. */
     public static List<String> dns1035Label(String name) {
         return check(
                 name,
@@ -64,7 +64,7 @@ public final class Names {
                         + " used for validation is '" + LABEL_1035 + "')");
     }
 
-    /** {@code *.example.com} is one too. */
+    /** Validates a wildcard DNS subdomain, such as {@code *.example.com}. */
     public static List<String> wildcardSubdomain(String name) {
         if (name.startsWith("*.") && dns1123Subdomain(name.substring(2)).isEmpty()) {
             return List.of();
@@ -75,7 +75,7 @@ public final class Names {
                         + " character (e.g. '*.example.com', regex used for validation is '\\*\\." + SUBDOMAIN + "')");
     }
 
-    /** The key of a label or annotation, such as {@code example.com/name}. */
+    /** Validates a label or annotation key, such as {@code example.com/name}. */
     public static List<String> qualified(String name) {
         String[] parts = name.split("/", -1);
         String text = "consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric"
@@ -115,7 +115,7 @@ public final class Names {
                         + " regex used for validation is '" + LABEL_VALUE + "')");
     }
 
-    /** A key of a ConfigMap or Secret. */
+    /** Validates a ConfigMap or Secret key. */
     public static List<String> configKey(String key) {
         List<String> complaints = new ArrayList<>(check(
                 key,
@@ -133,7 +133,7 @@ public final class Names {
         return complaints;
     }
 
-    /** The relaxed rule that upstream has had since 1.34. */
+    /** Validates an environment variable name with the relaxed rule that upstream uses since 1.34. */
     public static List<String> envVar(String name) {
         boolean isGood = !name.isEmpty() && name.chars().allMatch(c -> c >= ' ' && c <= '~' && c != '=');
         return isGood
@@ -156,7 +156,7 @@ public final class Names {
         return complaints;
     }
 
-    /** The name of a container's or service's target port. */
+    /** Validates the name of a container port or of a Service's target port. */
     public static List<String> portName(String name) {
         List<String> complaints = new ArrayList<>();
         if (length(name) > 15) {

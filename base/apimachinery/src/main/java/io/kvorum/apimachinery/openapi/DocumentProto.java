@@ -26,7 +26,7 @@ final class DocumentProto {
         write(new ProtoMessage().text(1, swagger).message(2, info));
     }
 
-    /** @param paths path items by their paths */
+    /** @param paths the path items, keyed by path */
     void paths(JsonNode paths) {
         paths.forEachEntry((path, item) -> {
             ProtoMessage named = named(path, pathItem(item));
@@ -34,7 +34,7 @@ final class DocumentProto {
         });
     }
 
-    /** @param schemas schemas by their names */
+    /** @param schemas the schemas, keyed by name */
     void definitions(JsonNode schemas) {
         schemas.forEachEntry((name, schema) -> {
             ProtoMessage named = named(name, schema(schema));
@@ -144,7 +144,7 @@ final class DocumentProto {
         return message;
     }
 
-    /** Any value is carried as YAML, of which JSON is a part. */
+    /** Encodes an arbitrary value. The message holds YAML, of which JSON is a subset. */
     private static ProtoMessage any(JsonNode value) {
         return new ProtoMessage().text(2, value + "\n");
     }

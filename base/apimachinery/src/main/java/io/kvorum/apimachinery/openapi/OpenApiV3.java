@@ -26,7 +26,7 @@ public final class OpenApiV3 {
     private final JsonMapper mapper = new JsonMapper();
     private final CompressedDocuments packed = new CompressedDocuments();
 
-    /** @param serverVersion such as v1.36.3+k3s1 */
+    /** @param serverVersion the server version, such as v1.36.3+k3s1 */
     public OpenApiV3(Catalogue catalogue, String serverVersion) {
         this.catalogue = catalogue;
         this.serverVersion = serverVersion;

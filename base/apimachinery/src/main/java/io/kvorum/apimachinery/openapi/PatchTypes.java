@@ -11,7 +11,7 @@ final class PatchTypes {
             "application/merge-patch+json",
             "application/strategic-merge-patch+json",
             "application/apply-patch+yaml");
-    /** The lists of custom resources have no merge keys. */
+    /** The patch types of custom resources. Strategic merge patch is excluded because their lists have no merge keys. */
     private static final List<String> OF_CUSTOM_RESOURCES =
             List.of("application/json-patch+json", "application/merge-patch+json", "application/apply-patch+yaml");
 

@@ -30,7 +30,7 @@ final class ResourcePaths {
         this.groupVersion = groupVersion;
     }
 
-    /** Sorted by path. */
+    /** Returns the path items of a group version, sorted by path. */
     static List<PathItem> of(Catalogue catalogue, GroupVersion groupVersion) {
         ResourcePaths paths = new ResourcePaths(catalogue, groupVersion);
         for (ResourceType type : catalogue.resources()) {
@@ -117,7 +117,7 @@ final class ResourcePaths {
                             STATUS));
                 case "list" -> operations.add(list(type, "list" + id));
                 case "create" -> operations.add(write("post", "create" + id, type.groupVersionKind(), type.schema()));
-                default -> {} // of a single object
+                default -> {} // the other verbs apply to a single object
             }
         }
         return operations;
@@ -146,7 +146,7 @@ final class ResourcePaths {
                             type.returnsDeleted() ? type.schema() : STATUS));
                 case "get", "patch", "update" ->
                     operations.add(single(verb, id, type.groupVersionKind(), type.schema()));
-                default -> {} // of the collection
+                default -> {} // the other verbs apply to the collection
             }
         }
         return operations;
@@ -213,7 +213,7 @@ final class ResourcePaths {
         return groupId() + (type.isNamespaced() ? "Namespaced" : "") + type.kind();
     }
 
-    /** Such as CoreV1 or RbacAuthorizationV1. */
+    /** Returns the group version as used in operation IDs, such as CoreV1 or RbacAuthorizationV1. */
     private String groupId() {
         return id(groupVersion);
     }
@@ -227,7 +227,7 @@ final class ResourcePaths {
         return groupTag(version.group()) + "_" + version.version();
     }
 
-    /** Such as core or rbacAuthorization. */
+    /** Returns the group name as used in tags, such as core or rbacAuthorization. */
     static String groupTag(String group) {
         if (group.isEmpty()) {
             return "core";

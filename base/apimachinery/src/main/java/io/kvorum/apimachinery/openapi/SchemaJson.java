@@ -173,7 +173,7 @@ final class SchemaJson {
         Traits traits = field.traits();
         if (!traits.isNullable()) {
             writeType(field.type(), true);
-        } else if (dialect == OpenApiVersion.V3) { // the other one has no null
+        } else if (dialect == OpenApiVersion.V3) { // OpenAPI v2 has no nullable types
             writeType(field.type(), true);
             out.writeBooleanProperty("nullable", true);
         }
@@ -195,7 +195,7 @@ final class SchemaJson {
                 && (schema.keeps() != Keeps.VALUES || DECLARED_DEFAULTS.contains(type + "." + field.name()));
     }
 
-    /** A field that only refers to a type, and is not described itself, is described by its role or by its type. */
+    /** Returns the field's description. A reference without one gets a standard text (metadata, spec, status) or its type's description. */
     private String descriptionOf(Field field) {
         if (field.description().isEmpty() && field.type() instanceof FieldType.Reference reference) {
             return switch (field.name()) {

@@ -26,7 +26,7 @@ final class ListMerging {
         return arranged(merged, keys(changes, shape), before, shape);
     }
 
-    /** Like {@link #merge}, but the elements that {@code $setElementOrder} names come in its order. */
+    /** Merges like {@link #merge}, but orders the elements listed in {@code $setElementOrder} as given there. */
     static ArrayNode mergeInOrder(ArrayNode original, ArrayNode patch, ArrayNode order, MergeSchema shape) {
         List<JsonNode> before = List.copyOf(original.values());
         List<JsonNode> changes = List.copyOf(patch.values());

@@ -42,7 +42,7 @@ record MergeSchema(Catalogue catalogue, FieldType type) {
         return type instanceof ListOf list ? list.merge().mapKeys() : List.of();
     }
 
-    /** The text that the server fills in where a field of this object is absent; empty without one. */
+    /** Returns the server's default for a field of this object as a string; empty if there is no default. */
     String defaultText(String name) {
         if (!(type instanceof Reference reference)) {
             return "";

@@ -74,7 +74,7 @@ final class StrategicMerge {
         original.retain(kept);
     }
 
-    /** Merges the lists that come with {@code $setElementOrder} and puts their elements into that order. */
+    /** Merges the lists that have a {@code $setElementOrder} directive and orders their elements accordingly. */
     private static void reorderedLists(ObjectNode original, ObjectNode patch, MergeSchema shape) {
         for (String directive : List.copyOf(patch.propertyNames())) {
             if (!directive.startsWith(Directive.SET_ELEMENT_ORDER)) {

@@ -4,19 +4,19 @@ package io.kvorum.apimachinery.protobuf;
 enum FieldKind {
     STRING,
     BOOLEAN,
-    /** Of 32 or 64 bits. */
+    /** A 32-bit or 64-bit integer. */
     WHOLE_NUMBER,
     DOUBLE,
-    /** Base64 in JSON. */
+    /** Bytes, which are Base64-encoded in JSON. */
     BYTES,
     MESSAGE,
     TIME,
     MICRO_TIME,
     QUANTITY,
     INT_OR_STRING,
-    /** Any JSON, as text inside a message. */
+    /** Arbitrary JSON, wrapped as text in a message. */
     RAW_JSON,
-    /** A list of strings inside a message, so that it can be a map's value. */
+    /** A list of strings, wrapped in a message so that it can be a map value. */
     TEXTS,
     SCHEMA_OR_SCHEMAS,
     SCHEMA_OR_FLAG,

@@ -28,7 +28,7 @@ final class MessageDecoder {
         this.maxDepth = maxDepth;
     }
 
-    /** Reads up to the reader's end; unknown fields are skipped. */
+    /** Decodes fields until the end of the input, skipping unknown ones. */
     void fields(Message message, ObjectNode object, int depth) {
         if (depth > maxDepth) {
             throw new MalformedProtobuf("messages are nested deeper than " + maxDepth);
@@ -93,7 +93,7 @@ final class MessageDecoder {
     private void items(MessageField field, WireType wireType, ArrayNode items, int depth) {
         WireType expected = field.kind().wireType();
         if (wireType == WireType.LENGTH && expected != WireType.LENGTH) {
-            int outer = in.enter(); // several plain values in one field
+            int outer = in.enter(); // a packed repeated field
             while (!in.isAtEnd()) {
                 items.add(value(field, depth));
             }

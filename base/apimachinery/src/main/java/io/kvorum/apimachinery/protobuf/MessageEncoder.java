@@ -68,7 +68,7 @@ final class MessageEncoder {
         out.varint(field.tag());
     }
 
-    /** A value with its length, if its kind has one. */
+    /** Writes a value, with a length prefix if its kind requires one. */
     private void value(MessageField field, JsonNode value) {
         switch (field.kind()) {
             case STRING -> out.string(text(field, value));

@@ -21,7 +21,7 @@ public final class ProtobufCodec {
         this.tables = tables;
     }
 
-    /** Loads its tables with the first call. */
+    /** Returns the codec, which loads its message tables on first use. */
     public static ProtobufCodec builtIn() {
         return Loaded.CODEC;
     }
@@ -112,7 +112,7 @@ public final class ProtobufCodec {
         return out.toByteArray();
     }
 
-    /** As {@link #encode(ObjectNode, String)}, for a kind that is known by its name, such as Status. */
+    /** Encodes like {@link #encode(ObjectNode, String)}, but finds the schema by the object's kind, such as Status. */
     public byte[] encode(ObjectNode object) {
         String apiVersion = Tree.text(object, "apiVersion");
         String kind = Tree.text(object, "kind");
@@ -123,7 +123,7 @@ public final class ProtobufCodec {
         return encode(object, schema);
     }
 
-    /** Without an envelope, as an item of a list. */
+    /** Encodes an object without the envelope, for use as a list item. */
     byte[] message(ObjectNode object, String schema) {
         WireWriter out = new WireWriter();
         new MessageEncoder(tables, out).fields(tables.message(schema), object);

@@ -57,7 +57,7 @@ public final class ProtobufList {
         length = (int) total;
     }
 
-    /** @param kind of the list, such as PodList */
+    /** @param kind the kind of the list, such as PodList */
     public void write(String apiVersion, String kind, OutputStream out) throws IOException {
         WireWriter head = new WireWriter();
         head.bytes(METADATA, listMeta);

@@ -34,7 +34,7 @@ final class RemovedVersions {
             entry("storage.k8s.io/v1alpha1", "storage.k8s.io/v1"),
             entry("storage.k8s.io/v1beta1", "storage.k8s.io/v1"));
 
-    /** Kinds whose fields have other numbers in the served version. */
+    /** Kinds whose protobuf field numbers differ in the served version. */
     private static final Set<String> DIFFERENT = Set.of(
             "networking.k8s.io/v1beta1/Ingress",
             "resource.k8s.io/v1beta1/ResourceClaim",
@@ -43,7 +43,7 @@ final class RemovedVersions {
 
     private RemovedVersions() {}
 
-    /** The served version with the same fields; null when there is none. */
+    /** Returns the served version that has the same fields, or null if there is none. */
     static @Nullable String served(String apiVersion, String kind) {
         return DIFFERENT.contains(apiVersion + "/" + kind) ? null : SERVED.get(apiVersion);
     }

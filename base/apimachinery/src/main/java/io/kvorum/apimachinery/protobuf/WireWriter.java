@@ -97,7 +97,7 @@ final class WireWriter {
         tag(field, WireType.LENGTH);
     }
 
-    /** Writes the length of everything that was written since the given size. */
+    /** Writes the number of bytes written since the buffer had the given size. */
     void lengthSince(int size) {
         varint(size() - size);
     }

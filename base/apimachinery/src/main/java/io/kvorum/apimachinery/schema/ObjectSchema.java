@@ -15,11 +15,11 @@ import tools.jackson.databind.JsonNode;
 public record ObjectSchema(String name, String description, List<Field> fields, boolean isAtomic, Keeps keeps) {
     /** The fields of a client's object that survive pruning. */
     public enum Keeps {
-        /** What a Go struct holds: known fields, and of these no optional list or map that is empty, and no null. */
+        /** Keeps what a Go struct would: known fields, except nulls and empty optional lists and maps. */
         VALUES,
-        /** Known fields, as they were written. */
+        /** Keeps known fields exactly as they were written. */
         KNOWN_FIELDS,
-        /** Everything. */
+        /** Keeps all fields, including unknown ones. */
         ALL_FIELDS
     }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /** The selectable fields of a kind, and their paths in the stored object. Immutable. */
 public final class FieldLabels {
-    /** Name and namespace: what every object can be selected by. */
+    /** The name and namespace, which are selectable for every kind. */
     public static final FieldLabels METADATA =
             new FieldLabels(false, new TreeMap<>(), Set.of()).plain("metadata.name", "metadata.namespace");
 
@@ -42,7 +42,7 @@ public final class FieldLabels {
         return withAbsent("", labels);
     }
 
-    /** @param absent the value of each where it is absent */
+    /** @param absent the value used for a field that the object does not have */
     public FieldLabels withAbsent(String absent, String... labels) {
         FieldLabels more = this;
         for (String label : labels) {
@@ -70,9 +70,9 @@ public final class FieldLabels {
     }
 
     /**
-     * Checks that the selector names only supported fields.
+     * Checks that the selector uses only supported fields.
      *
-     * @throws MalformedSelector with upstream's text
+     * @throws MalformedSelector with upstream's error message
      */
     public FieldSelector check(FieldSelector selector) {
         for (FieldSelector.Term term : selector.terms()) {
@@ -94,7 +94,7 @@ public final class FieldLabels {
         return paths;
     }
 
-    /** The paths to read from an object for this selector. */
+    /** Returns the paths that must be read from an object to evaluate the selector. */
     Set<String> paths(FieldSelector selector) {
         Set<String> paths = new LinkedHashSet<>();
         for (FieldSelector.Term term : selector.terms()) {
@@ -106,7 +106,7 @@ public final class FieldLabels {
         return paths;
     }
 
-    /** A label's value, given the values at the paths. */
+    /** Returns the value of a field label, given the object's values keyed by path. */
     String value(String label, Map<String, String> fields) {
         Source source = sources.get(label);
         if (source == null) {

@@ -25,10 +25,9 @@ public record FieldSelector(List<Term> terms) {
     }
 
     /**
-     * Reads the text form, such as {@code metadata.name=x,spec.nodeName!=y}; a backslash escapes comma, equals sign and
-     * itself.
+     * Parses a selector such as {@code metadata.name=x,spec.nodeName!=y}. A backslash escapes a comma, an equals sign or a backslash.
      *
-     * @throws MalformedSelector with upstream's text
+     * @throws MalformedSelector with upstream's error message
      */
     public static FieldSelector parse(String text) {
         List<Term> terms = new ArrayList<>();
@@ -40,7 +39,7 @@ public record FieldSelector(List<Term> terms) {
         return new FieldSelector(terms);
     }
 
-    /** Splits at the commas that no backslash escapes. */
+    /** Splits the text at unescaped commas. */
     private static List<String> split(String text) {
         List<String> parts = new ArrayList<>();
         int start = 0;
@@ -93,7 +92,7 @@ public record FieldSelector(List<Term> terms) {
         return terms.isEmpty();
     }
 
-    /** @param fields gives a field's value by its label, the empty string for an absent one */
+    /** @param fields returns the value for a field label, or the empty string if the field is absent */
     public boolean matches(UnaryOperator<String> fields) {
         for (Term term : terms) {
             if (fields.apply(term.field()).equals(term.value()) != term.isEqual()) {
@@ -103,7 +102,7 @@ public record FieldSelector(List<Term> terms) {
         return true;
     }
 
-    /** The one value that this field must have; for reading a single object or node's pods directly. */
+    /** Returns the exact value that the selector requires for the field, so that a single object or a node's pods can be read directly. */
     public Optional<String> exact(String field) {
         return terms.stream()
                 .filter(term -> term.isEqual() && term.field().equals(field))
@@ -111,7 +110,7 @@ public record FieldSelector(List<Term> terms) {
                 .findFirst();
     }
 
-    /** In the syntax that {@link #parse} reads. */
+    /** Formats the selector in the syntax that {@link #parse} accepts. */
     @Override
     public String toString() {
         return terms.stream().map(Term::toString).collect(Collectors.joining(","));

@@ -23,15 +23,15 @@ public record LabelSelector(List<Requirement> requirements, boolean matchesNothi
     }
 
     /**
-     * Reads the text form, such as {@code a=b,c!=d,e in (x,y),!f}.
+     * Parses a selector such as {@code a=b,c!=d,e in (x,y),!f}.
      *
-     * @throws MalformedSelector with upstream's text
+     * @throws MalformedSelector with upstream's error message
      */
     public static LabelSelector parse(String text) {
         return new LabelSelector(new LabelSelectorParser(text).parse(), false);
     }
 
-    /** Exactly these labels, as a Service's selector means them. */
+    /** Returns a selector that requires all of these labels, like a Service's selector. */
     public static LabelSelector ofLabels(Map<String, String> labels) {
         List<Requirement> requirements = new ArrayList<>();
         labels.forEach((key, value) -> requirements.add(new Requirement(key, Operator.EQUALS, List.of(value))));
@@ -39,10 +39,10 @@ public record LabelSelector(List<Requirement> requirements, boolean matchesNothi
     }
 
     /**
-     * Reads a selector object with {@code matchLabels} and {@code matchExpressions}: a missing one selects nothing, an
-     * empty one everything.
+     * Parses a selector object with {@code matchLabels} and {@code matchExpressions}. A missing selector matches nothing; an empty one
+     * matches everything.
      *
-     * @throws MalformedSelector with upstream's text
+     * @throws MalformedSelector with upstream's error message
      */
     public static LabelSelector of(JsonNode object) {
         if (!object.isObject()) {
@@ -84,7 +84,7 @@ public record LabelSelector(List<Requirement> requirements, boolean matchesNothi
         return true;
     }
 
-    /** In the syntax that {@link #parse} reads. */
+    /** Formats the selector in the syntax that {@link #parse} accepts. */
     @Override
     public String toString() {
         return requirements.stream().map(Requirement::toString).collect(Collectors.joining(","));

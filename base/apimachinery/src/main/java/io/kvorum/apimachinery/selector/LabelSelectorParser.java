@@ -127,7 +127,7 @@ final class LabelSelectorParser {
         return token;
     }
 
-    /** The next token; empty at the end. */
+    /** Returns the next token, or the empty string at the end of the input. */
     private String next() {
         while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
             at++;

@@ -30,7 +30,7 @@ public record Requirement(String key, Operator operator, List<String> values) {
         }
     }
 
-    /** @throws MalformedSelector when key or values break the rules of labels */
+    /** @throws MalformedSelector if the key or a value is not valid for a label */
     public Requirement {
         values = List.copyOf(new TreeSet<>(values));
         checkKey(key);
@@ -111,7 +111,7 @@ public record Requirement(String key, Operator operator, List<String> values) {
         return Long.parseLong(values.getFirst());
     }
 
-    /** In the syntax that {@link LabelSelector#parse} reads. */
+    /** Formats the requirement in the syntax that {@link LabelSelector#parse} accepts. */
     @Override
     public String toString() {
         return switch (operator) {

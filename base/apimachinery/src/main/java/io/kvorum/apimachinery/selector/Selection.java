@@ -45,9 +45,9 @@ public final class Selection {
     }
 
     /**
-     * Reads the query parameters {@code labelSelector} and {@code fieldSelector}, empty for none.
+     * Parses the query parameters {@code labelSelector} and {@code fieldSelector}. An empty string means no selector.
      *
-     * @throws ApiException 400 with upstream's text
+     * @throws ApiException 400 with upstream's error message
      */
     public static Selection parse(FieldLabels known, String labelSelector, String fieldSelector) {
         try {

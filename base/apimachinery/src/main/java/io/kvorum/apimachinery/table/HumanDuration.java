@@ -48,7 +48,7 @@ public final class HumanDuration {
         return small == 0 ? large + largeUnit : large + largeUnit + small + smallUnit;
     }
 
-    /** The time since a timestamp of an object; {@code <unknown>} when there is none. */
+    /** Formats the time since a timestamp; returns {@code <unknown>} if there is no timestamp. */
     public static String since(String timestamp, Instant now) {
         try {
             return timestamp.isEmpty() ? "<unknown>" : of(Duration.between(Instant.parse(timestamp), now));

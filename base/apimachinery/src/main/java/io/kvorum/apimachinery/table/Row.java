@@ -85,7 +85,7 @@ public final class Row {
                 .put("message", message);
     }
 
-    /** Names and images of a pod spec's containers, one cell each. */
+    /** Adds two cells: the names and the images of a pod spec's containers. */
     public Row containers(JsonNode podSpec) {
         List<ObjectNode> containers = Tree.objects(podSpec, "containers");
         text(joined(containers, "name"));
@@ -100,7 +100,7 @@ public final class Row {
         return text.isEmpty() ? fallback : text;
     }
 
-    /** At most three, then how many more there are. */
+    /** Formats the first three items, followed by the number of remaining items. */
     public static String few(List<String> items, String nothing) {
         return few(items.subList(0, Math.min(items.size(), FEW)), items.size(), nothing);
     }
@@ -111,7 +111,7 @@ public final class Row {
         return first.size() < count ? list + " + " + (count - first.size()) + " more..." : list;
     }
 
-    /** Plain labels as {@code a=b,c=d}. */
+    /** Formats a label map as {@code a=b,c=d}. */
     public static String labels(JsonNode labels) {
         String text = Tree.textMap(labels).entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue())
@@ -119,7 +119,7 @@ public final class Row {
         return orElse(text, NONE);
     }
 
-    /** A selector object as text. */
+    /** Formats a label selector object as text. */
     public static String selector(JsonNode selector) {
         try {
             return orElse(LabelSelector.of(selector).toString(), NONE);

@@ -17,10 +17,10 @@ public final class Tables {
     }
 
     /**
-     * A table of a list's objects.
+     * Returns a table of a list's objects.
      *
      * @param listMetadata the list's metadata: resourceVersion, continue, remainingItemCount
-     * @param version of meta.k8s.io, {@code v1} or {@code v1beta1}
+     * @param version the meta.k8s.io version, {@code v1} or {@code v1beta1}
      */
     public ObjectNode ofList(
             TableLayout layout,
@@ -36,7 +36,7 @@ public final class Tables {
         return table;
     }
 
-    /** A table of one object. */
+    /** Returns a table of one object. */
     public ObjectNode of(TableLayout layout, ObjectNode object, IncludeObject include, String version) {
         return ofList(layout, List.of(object), resourceVersion(object), include, version);
     }

@@ -26,7 +26,7 @@ public final class Tree {
         return JsonNodeFactory.instance.arrayNode();
     }
 
-    /** The node at the path; a missing node when there is none or it is null. */
+    /** Returns the node at the path, or a missing node if it is absent or null. */
     public static JsonNode at(JsonNode node, String... path) {
         JsonNode found = node;
         for (String step : path) {
@@ -39,17 +39,17 @@ public final class Tree {
         return !at(node, path).isMissingNode();
     }
 
-    /** The string at the path, else the empty string. */
+    /** Returns the string at the path, or the empty string if there is none. */
     public static String text(JsonNode node, String... path) {
         return at(node, path).stringValue("");
     }
 
-    /** The whole number at the path, else 0. */
+    /** Returns the integer at the path, or 0 if there is none. */
     public static long number(JsonNode node, String... path) {
         return at(node, path).longValue(0);
     }
 
-    /** The whole number at the path, else the given one. */
+    /** Returns the integer at the path, or the fallback if there is none. */
     public static long numberOr(long fallback, JsonNode node, String... path) {
         return at(node, path).longValue(fallback);
     }
@@ -58,19 +58,19 @@ public final class Tree {
         return at(node, path).booleanValue(false);
     }
 
-    /** A string as it is, a number or boolean in its JSON form, else the empty string. */
+    /** Returns the string, number or boolean at the path as text, or the empty string if there is none. */
     public static String scalar(JsonNode node, String... path) {
         JsonNode found = at(node, path);
         return found.isString() ? found.stringValue() : found.isValueNode() ? found.toString() : "";
     }
 
-    /** The elements of the list at the path, empty when there is no list. */
+    /** Returns the elements of the list at the path; empty if there is no list. */
     public static List<JsonNode> list(JsonNode node, String... path) {
         JsonNode found = at(node, path);
         return found.isArray() ? List.copyOf(found.values()) : List.of();
     }
 
-    /** The elements that are objects of the list at the path. */
+    /** Returns the objects in the list at the path, skipping other elements. */
     public static List<ObjectNode> objects(JsonNode node, String... path) {
         List<ObjectNode> objects = new ArrayList<>();
         for (JsonNode item : list(node, path)) {
@@ -81,7 +81,7 @@ public final class Tree {
         return objects;
     }
 
-    /** The strings of the list at the path. */
+    /** Returns the strings in the list at the path. */
     public static List<String> texts(JsonNode node, String... path) {
         return list(node, path).stream()
                 .filter(JsonNode::isString)
@@ -89,7 +89,7 @@ public final class Tree {
                 .toList();
     }
 
-    /** The string values of the object at the path, such as labels. */
+    /** Returns the string values of the object at the path, such as labels. */
     public static SortedMap<String, String> textMap(JsonNode node, String... path) {
         SortedMap<String, String> texts = new TreeMap<>();
         at(node, path).properties().forEach(entry -> {
@@ -116,7 +116,7 @@ public final class Tree {
         return present.isMissingNode() || present.isNull() ? node.putObject(field) : object();
     }
 
-    /** Fills a field that is absent, null or (as upstream sees strings) empty. */
+    /** Sets a field that is absent, null or an empty string, which upstream treats as unset. */
     public static void fill(ObjectNode node, String field, String value) {
         if (!has(node, field)
                 || (at(node, field).isString() && text(node, field).isEmpty())) {

@@ -7,12 +7,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Writes numbers without a fraction as integers: some clients hold all numbers as doubles and send {@code 1.0}. */
 public final class WholeNumbers {
-    /** Beyond it, doubles skip integers. */
+    /** Above this value, a double cannot represent every integer. */
     private static final double LARGEST = 1L << 53;
 
     private WholeNumbers() {}
 
-    /** Changes containers in place. */
+    /** Converts floating-point numbers without a fraction to integers. Objects and arrays are modified in place. */
     public static JsonNode in(JsonNode node) {
         switch (node) {
             case ObjectNode object -> {

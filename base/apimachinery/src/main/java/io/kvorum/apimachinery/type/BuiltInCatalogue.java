@@ -23,7 +23,8 @@ public final class BuiltInCatalogue implements Catalogue {
 
     private BuiltInCatalogue(CatalogueFile file) {
         this.file = file;
-        // loops, not streams: this runs in every start, where each first lambda costs milliseconds
+        // uses loops instead of streams: this runs at every startup, and the first call of each lambda costs
+        // milliseconds
         Set<GroupVersion> inOrder = new LinkedHashSet<>();
         TreeMap<String, ResourceType> sorted = new TreeMap<>();
         for (ResourceType type : file.resources()) {
@@ -78,7 +79,7 @@ public final class BuiltInCatalogue implements Catalogue {
         return Optional.of(schemas.computeIfAbsent(name, file::schema));
     }
 
-    /** The names of all schemas, sorted. */
+    /** Returns the names of all schemas, sorted. */
     public Collection<String> schemaNames() {
         return Collections.unmodifiableCollection(file.schemaNames());
     }

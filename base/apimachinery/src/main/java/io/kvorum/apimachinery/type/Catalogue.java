@@ -6,17 +6,17 @@ import java.util.Optional;
 
 /** All kinds that the server knows: built-in ones and those that CustomResourceDefinitions add. Thread-safe. */
 public interface Catalogue {
-    /** Groups and versions in discovery's order: per group the preferred version first. */
+    /** Returns the group versions in discovery order, with each group's preferred version first. */
     List<GroupVersion> groupVersions();
 
-    /** All resources of all versions, ordered by group, version, name. */
+    /** Returns the resources of all versions, sorted by group, version and name. */
     List<ResourceType> resources();
 
     Optional<ResourceType> resource(GroupVersionResource id);
 
     Optional<ResourceType> kind(GroupVersionKind kind);
 
-    /** Loads (once) and gives a schema by its name; empty for an unknown name. */
+    /** Returns the named schema, loading it on first use; empty if the name is unknown. */
     Optional<ObjectSchema> schema(String name);
 
     /**

@@ -70,12 +70,12 @@ final class CatalogueFile {
         }
     }
 
-    /** In the order of the file: groups and versions in discovery's order. */
+    /** Returns the resources in file order, which is the discovery order of groups and versions. */
     List<ResourceType> resources() {
         return resources;
     }
 
-    /** Differs from that of any other catalogue. */
+    /** Returns a fingerprint that uniquely identifies this catalogue. */
     String fingerprint() {
         CRC32 sum = new CRC32();
         sum.update(bytes);

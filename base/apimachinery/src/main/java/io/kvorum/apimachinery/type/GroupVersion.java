@@ -14,12 +14,12 @@ public record GroupVersion(String group, String version) {
         return group.isEmpty();
     }
 
-    /** As written in an object's {@code apiVersion}. */
+    /** Returns the group version as written in an object's {@code apiVersion}. */
     public String apiVersion() {
         return isCore() ? version : group + "/" + version;
     }
 
-    /** The root of its URLs: {@code /api/v1} or {@code /apis/apps/v1}. */
+    /** Returns the URL path prefix, such as {@code /api/v1} or {@code /apis/apps/v1}. */
     public String path() {
         return isCore() ? "/api/" + version : "/apis/" + group + "/" + version;
     }

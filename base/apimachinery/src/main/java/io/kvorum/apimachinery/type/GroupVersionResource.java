@@ -8,7 +8,7 @@ public record GroupVersionResource(String group, String version, String resource
         return new GroupVersion(group, version);
     }
 
-    /** As error messages name it: {@code pods} or {@code deployments.apps}. */
+    /** Returns the name used in error messages, such as {@code pods} or {@code deployments.apps}. */
     public String qualified() {
         return group.isEmpty() ? resource : resource + "." + group;
     }

@@ -59,7 +59,10 @@ public final class SchemaRules {
         }
     }
 
-    /** Numbers, booleans and lists may be left out by clients that do not write zero values. */
+    /**
+     * Returns true if a required string or object is missing. Numbers, booleans and lists are exempt, because clients may omit zero
+     * values.
+     */
     private static boolean isLacking(FieldType type, JsonNode value) {
         return switch (type) {
             case Scalar scalar ->

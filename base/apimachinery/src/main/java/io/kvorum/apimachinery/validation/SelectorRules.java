@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class SelectorRules {
     private SelectorRules() {}
 
-    /** @param selector may be missing */
+    /** @param selector the label selector; may be a missing node */
     public static void labels(JsonNode selector, ValidationPath at, ValidationErrors problems) {
         MetadataRules.labels(at.field("matchLabels"), Tree.textMap(selector, "matchLabels"), problems);
         List<ObjectNode> expressions = Tree.objects(selector, "matchExpressions");

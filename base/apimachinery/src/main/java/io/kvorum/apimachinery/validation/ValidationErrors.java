@@ -81,7 +81,7 @@ public final class ValidationErrors {
         add("FieldValueInvalid", "Invalid value", detail, at);
     }
 
-    /** @param found the name of its type */
+    /** @param found the name of the value's actual type */
     public void wrongType(ValidationPath at, String found, String detail) {
         add("FieldValueTypeInvalid", "Invalid value: " + quoted(found), detail, at);
     }
@@ -149,14 +149,14 @@ public final class ValidationErrors {
         return "\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
     }
 
-    /** The number in this field, where there is one, must not be negative. */
+    /** Adds an error if the field holds a negative number. */
     public void notNegative(ValidationPath at, JsonNode holder, String field) {
         if (Tree.number(holder, field) < 0) {
             invalid(at.field(field), Tree.number(holder, field), NOT_NEGATIVE);
         }
     }
 
-    /** The field must be as it was. */
+    /** Adds an error if the value of an immutable field has changed. */
     public void unchanged(ValidationPath at, JsonNode value, JsonNode before) {
         if (!value.equals(before)) {
             if (value.isString()) {
@@ -167,7 +167,7 @@ public final class ValidationErrors {
         }
     }
 
-    /** @param path such as {@code example.com/ingress} */
+    /** @param path the value to validate, such as {@code example.com/ingress} */
     public void domainPrefixedPath(ValidationPath at, String path) {
         int slash = path.indexOf('/');
         if (slash < 1 || slash == path.length() - 1) {

@@ -84,7 +84,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void anObjectKeepsItsNameWhenTheApplierNamesNoLabelsAnyMore() {
+    void objectKeepsItsNameWhenTheApplierDropsAllLabels() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'metadata':{'name':'m','labels':{'a':'b'}}}", ANNE);
         Tree.ensureObject(map, "metadata").put("uid", "u").put("resourceVersion", "7");
 
@@ -161,7 +161,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void aSetOfValuesIsOwnedValueByValue() {
+    void setElementsAreOwnedIndividually() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'metadata':{'finalizers':['x/a']}}", ANNE);
         ObjectNode both = applied(MAPS, map, "{'metadata':{'finalizers':['x/b']}}", BOB);
 
@@ -187,7 +187,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void aClientClearsAllOwnersWithAnEmptyList() {
+    void emptyListClearsAllFieldManagers() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'data':{'one':'1'}}", ANNE);
         ObjectNode cleared = map.deepCopy();
         cleared.withObjectProperty("metadata").putArray("managedFields");
@@ -196,7 +196,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void manyUpdatersAreFoldedIntoOne() {
+    void excessUpdateManagersAreMergedIntoOne() {
         ObjectNode map = Samples.json("{'data':{'start':'x'}}");
         for (int i = 0; i < 15; i++) {
             ObjectNode next = map.deepCopy();

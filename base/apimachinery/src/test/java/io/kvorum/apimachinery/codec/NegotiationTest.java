@@ -53,7 +53,7 @@ final class NegotiationTest {
     }
 
     @Test
-    void theHigherQualityWins() {
+    void mediaTypeWithTheHigherQualityValueIsChosen() {
         assertThat(Negotiation.answer("application/json;q=0.5, application/yaml;q=0.9", true)
                         .encoding())
                 .isEqualTo(Encoding.YAML);
@@ -71,7 +71,7 @@ final class NegotiationTest {
     }
 
     @Test
-    void bodiesMayNameACharset() {
+    void contentTypeMayIncludeACharset() {
         assertThat(Negotiation.body("application/json; charset=utf-8")).isEqualTo(Encoding.JSON);
         assertThat(Negotiation.body("application/yaml")).isEqualTo(Encoding.YAML);
         assertThat(Negotiation.body("")).isEqualTo(Encoding.JSON);

@@ -26,7 +26,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void unknownAndDuplicateFieldsAreWarnedOfAndDropped() {
+    void unknownAndDuplicateFieldsAreDroppedWithAWarning() {
         Decoded decoded = pod(
                 "{'spec':{'foo':1,'containers':[{'name':'a','imag':'x'}],'hostNetwork':true,'hostNetwork':false}}",
                 FieldValidation.WARN);
@@ -121,7 +121,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void yamlReadsAsJsonDoes() {
+    void yamlDecodesLikeJson() {
         Decoded decoded = codec.decode(bytes("""
                         apiVersion: v1
                         kind: Pod
@@ -153,7 +153,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void identityComesFirstInTheBytes() {
+    void identifyingFieldsAreEncodedFirst() {
         assertThat(new String(
                         JsonText.bytes(Samples.json(
                                 "{'spec':{'b':1,'a':2},'metadata':{'name':'ä'},'apiVersion':'v1','kind':'Pod'}")),

@@ -13,7 +13,7 @@ final class YamlDocumentsTest {
     }
 
     @Test
-    void modesAreOctalAndUnquotedWordsMayBeTrueAsForKubectl() {
+    void octalModesAndUnquotedBooleansAreParsedAsInKubectl() {
         assertThat(YamlDocuments.read("defaultMode: 0644\nzero: 0\nport: 80\nquoted: \"0644\"\n"))
                 .hasToString("[{\"defaultMode\":420,\"zero\":0,\"port\":80,\"quoted\":\"0644\"}]");
         assertThat(YamlDocuments.read("[yes, off, 'yes', yesterday]"))

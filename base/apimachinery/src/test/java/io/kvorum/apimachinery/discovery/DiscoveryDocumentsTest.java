@@ -85,7 +85,7 @@ final class DiscoveryDocumentsTest {
     }
 
     @Test
-    void aVersionThatIsNotThereHasNoDocument() {
+    void unknownVersionHasNoDocument() {
         assertThat(documents.resources(new GroupVersion("apps", "v1beta1"))).isEmpty();
     }
 

@@ -50,7 +50,7 @@ final class CustomSchemaTest {
     }
 
     @Test
-    void anObjectWithinACustomResourceIsDescribedWhereItIsUsed() {
+    void embeddedObjectOfACustomResourceIsDescribedInline() {
         JsonNode schemas = written(OpenApiVersion.V3);
 
         assertThat(schemas.propertyNames()).containsExactly(TILL);

@@ -71,7 +71,7 @@ final class JsonPatchTest {
     }
 
     @Test
-    void aFailedOperationLeavesTheGivenObjectAsItWas() {
+    void failedOperationDoesNotModifyTheInput() {
         var before = Samples.json("{'a':1}");
         JsonPatch patch = JsonPatch.of(operations("[{'op':'remove','path':'/a'},{'op':'test','path':'/b','value':1}]"));
 

@@ -70,7 +70,7 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void aWholeListIsReplacedOnRequest() {
+    void replaceDirectiveReplacesTheWholeList() {
         assertThat(patchedSpec(
                         "{'containers':[{'name':'a'},{'name':'b'}]}",
                         "{'containers':[{'name':'c'},{'$patch':'replace'}]}"))
@@ -78,7 +78,7 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void aWholeObjectIsReplacedOrEmptiedOnRequest() {
+    void patchDirectiveReplacesOrEmptiesTheWholeObject() {
         assertThat(patchedSpec(
                         "{'nodeSelector':{'a':'1'},'hostNetwork':true}",
                         "{'nodeSelector':{'$patch':'replace','b':'2'}}"))
@@ -126,13 +126,13 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void listsOfPlainValuesMergeWithoutDuplicates() {
+    void primitiveListsMergeWithoutDuplicates() {
         assertThat(patched("{'metadata':{'finalizers':['a','b']}}", "{'metadata':{'finalizers':['b','c']}}"))
                 .isEqualTo(Samples.json("{'metadata':{'finalizers':['a','b','c']}}"));
     }
 
     @Test
-    void plainValuesAreDeletedFromListsAndOrdered() {
+    void primitiveListValuesCanBeDeletedAndReordered() {
         assertThat(patched(
                         "{'metadata':{'finalizers':['a','b','c']}}",
                         "{'metadata':{'$deleteFromPrimitiveList/finalizers':['b'],'$setElementOrder/finalizers':['d','a'],"

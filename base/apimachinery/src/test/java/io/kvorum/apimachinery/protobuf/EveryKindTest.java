@@ -93,7 +93,7 @@ class EveryKindTest {
 
     @ParameterizedTest
     @MethodSource("kindsOfTheJavaClient")
-    void upstreamsClassesKnowEveryFieldAndWriteWhatWeRead(String schema) throws Exception {
+    void upstreamClassesParseEveryFieldAndTheirOutputIsDecoded(String schema) throws Exception {
         Descriptor descriptor =
                 DESCRIPTORS.get(schema.replaceFirst("^io\\.k8s", "k8s.io").replace("apiextensions-", "apiextensions_"));
         for (int seed = 0; seed < OBJECTS_PER_KIND; seed++) {

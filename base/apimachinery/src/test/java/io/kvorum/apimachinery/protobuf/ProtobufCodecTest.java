@@ -49,7 +49,7 @@ class ProtobufCodecTest {
                'terminationGracePeriodSeconds':0}}""");
 
     @Test
-    void upstreamsClassesReadAPod() throws Exception {
+    void upstreamClassesDecodeAPod() throws Exception {
         V1.Pod pod = V1.Pod.parseFrom(unwrapped(CODEC.encode(WEB, POD)).getRaw());
 
         assertThat(pod.getMetadata().getName()).isEqualTo("web");
@@ -75,7 +75,7 @@ class ProtobufCodecTest {
 
     /** The Java client lacks the kind: these bytes are what kube-aggregator's own Go client sends. */
     @Test
-    void anApiServiceIsWrittenAndReadAsGosClientDoes() {
+    void apiServiceEncodingMatchesTheGoClient() {
         byte[] fromGo = HexFormat.of()
                 .parseHex(
                         "6b3873000a270a19617069726567697374726174696f6e2e6b38732e696f2f7631120a4150495365727669636512aa010a26"
@@ -128,7 +128,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void requiredFieldsKeepTheirZero() {
+    void requiredFieldsKeepZeroValues() {
         V1.Pod pod = V1.Pod.newBuilder()
                 .setStatus(V1.PodStatus.newBuilder()
                         .addContainerStatuses(V1.ContainerStatus.newBuilder()
@@ -220,7 +220,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void aFrameIsItsLengthAndAnEventAroundTheObject() throws Exception {
+    void frameIsALengthPrefixedEventThatWrapsTheObject() throws Exception {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(CODEC.frame("MODIFIED", WEB)));
         byte[] frame = in.readNBytes(in.readInt());
 
@@ -231,7 +231,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void aBodyOfAnotherKindOrNoProtobufIsABadRequest() {
+    void wrongKindOrNonProtobufBodyIsABadRequest() {
         ObjectCodec codec = new ObjectCodec(BuiltInCatalogue.load(), Limits.UPSTREAM);
         DecodeTarget pod = DecodeTarget.of(new GroupVersion("", "v1").kind("Pod"), POD);
         byte[] service = CODEC.encode(json("{'kind':'Service','apiVersion':'v1','metadata':{'name':'x'}}"));

@@ -77,7 +77,7 @@ final class SelectorTest {
     }
 
     @Test
-    void aSelectorObjectJoinsLabelsAndExpressions() {
+    void selectorObjectCombinesLabelsAndExpressions() {
         LabelSelector selector = LabelSelector.of(
                 Samples.json(
                         "{'matchLabels':{'a':'b'},"
@@ -141,7 +141,7 @@ final class SelectorTest {
     }
 
     @Test
-    void escapesInFieldValuesAreUndone() {
+    void fieldValuesAreUnescaped() {
         FieldSelector selector = FieldSelector.parse("metadata.name=a\\,b\\=c\\\\");
 
         assertThat(selector.terms().getFirst().value()).isEqualTo("a,b=c\\");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ApiStatusTest {
     @Test
-    void aFailureReadsAsUpstreamsDoes() {
+    void failureStatusMatchesUpstream() {
         ApiStatus status =
                 ApiException.notFound(Samples.DEPLOYMENTS.id(), "web").status();
 

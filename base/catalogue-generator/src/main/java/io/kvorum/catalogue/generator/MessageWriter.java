@@ -28,7 +28,7 @@ final class MessageWriter {
     private static final int MAP = 2;
     private static final int INLINE = 3;
 
-    /** The JSON fields that protobuf has in its envelope. */
+    /** The JSON fields that protobuf stores in the envelope instead of the message. */
     private static final Set<String> IDENTITY = Set.of("apiVersion", "kind");
 
     private final List<TypeFacts> types;
@@ -36,7 +36,7 @@ final class MessageWriter {
     private final Map<String, Descriptor> descriptors;
     private final Map<String, Set<String>> zeros = new HashMap<>();
 
-    /** Schema names to messages, in the order of the file. */
+    /** The messages by schema name, in file order. */
     private final Map<String, Descriptor> messages = new LinkedHashMap<>();
 
     MessageWriter(
@@ -125,7 +125,7 @@ final class MessageWriter {
             ModelField model = unclaimed.remove(plain(field.getName()));
             boolean isInline = facts != null && model == null;
             if (isInline && !claimInlined(field, unclaimed)) {
-                continue; // newer than the JSON form that is served
+                continue; // the protobuf field is newer than the served JSON schema
             }
             String jsonName = model == null ? field.getName() : model.jsonName();
             writeField(out, field, jsonName, isInline, dropsZero(schema, jsonName, model), names);
@@ -160,7 +160,7 @@ final class MessageWriter {
         return isClaimed;
     }
 
-    /** Names are the same but for case, dashes and dollars. */
+    /** Normalizes a field name, because JSON and protobuf names differ only in case, dashes and dollar signs. */
     private static String plain(String name) {
         return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
     }

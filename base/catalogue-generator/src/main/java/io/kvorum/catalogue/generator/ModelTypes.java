@@ -84,7 +84,7 @@ final class ModelTypes {
         return properties;
     }
 
-    /** Case is ignored: the classes spell a getter's first letters in more than one way. */
+    /** Returns the field's getter name for a case-insensitive match, because the model classes capitalize getters inconsistently. */
     private static String getter(Field field) {
         String name = field.getName();
         String bare = name.startsWith("_") ? name.substring(1) : name;

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Writes one schema: the atomic flag, the description, then each field. */
 final class SchemaWriter {
-    /** In the order of ObjectSchema.Form. */
+    /** The form names, in the order of ObjectSchema.Form. */
     private static final List<String> FORMS = List.of(
             "string",
             "boolean",

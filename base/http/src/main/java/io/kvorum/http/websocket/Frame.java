@@ -14,7 +14,7 @@ public final class Frame {
     public static final int CLOSE = 8;
     public static final int PING = 9;
     public static final int PONG = 10;
-    /** Far above what either side sends at once. */
+    /** The maximum frame size, far above what either side sends at once. */
     public static final int MAX_BYTES = 1 << 20;
 
     private static final int FINAL = 0x80;

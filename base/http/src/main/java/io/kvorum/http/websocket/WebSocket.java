@@ -40,7 +40,7 @@ public final class WebSocket implements AutoCloseable {
         return request.first("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
     }
 
-    /** The subprotocols that the caller offers, the best first. */
+    /** Returns the subprotocols that the client offers, most preferred first. */
     public static List<String> offered(Headers request) {
         return request.all("Sec-WebSocket-Protocol").stream()
                 .flatMap(value -> Arrays.stream(value.split(",")))
@@ -78,7 +78,7 @@ public final class WebSocket implements AutoCloseable {
         return exchange.upgrade();
     }
 
-    /** Sends a frame at the next {@link #flush}, or before. */
+    /** Buffers a frame, which is sent no later than the next {@link #flush}. */
     public void send(Frame frame) throws IOException {
         out.write(frame.encode(null));
     }

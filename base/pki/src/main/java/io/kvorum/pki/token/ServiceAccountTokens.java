@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Signs and verifies service account tokens, and publishes the verification keys. Thread-safe. */
 public final class ServiceAccountTokens {
-    /** Servers' clocks may differ by this much. */
+    /** The allowed clock skew between servers. */
     private static final Duration LEEWAY = Duration.ofMinutes(1);
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -68,7 +68,7 @@ public final class ServiceAccountTokens {
         return sign(ClaimsJson.legacyPayload(namespace, serviceAccount, secret));
     }
 
-    /** @param audiences acceptable ones, of which the token must name at least one */
+    /** @param audiences the accepted audiences; the token must contain at least one */
     public TokenVerification verify(String token, List<String> audiences) {
         return SignedToken.parse(token).map(signed -> verify(signed, audiences)).orElseGet(Foreign::new);
     }
@@ -106,7 +106,7 @@ public final class ServiceAccountTokens {
         return new Valid(claims);
     }
 
-    /** The JSON web key set, as served at {@code /openid/v1/jwks}. */
+    /** Returns the JSON Web Key Set served at {@code /openid/v1/jwks}. */
     public ObjectNode keySet() {
         ObjectNode set = JsonNodeFactory.instance.objectNode();
         ArrayNode array = set.putArray("keys");
@@ -114,7 +114,7 @@ public final class ServiceAccountTokens {
         return set;
     }
 
-    /** The OpenID provider's document, as served at {@code /.well-known/openid-configuration}. */
+    /** Returns the OpenID discovery document served at {@code /.well-known/openid-configuration}. */
     public ObjectNode discovery(String keySetUri) {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.put("issuer", issuer).put("jwks_uri", keySetUri);

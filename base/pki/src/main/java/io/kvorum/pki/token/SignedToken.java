@@ -44,7 +44,7 @@ public final class SignedToken {
         }
     }
 
-    /** As the token has it, such as {@code RS256} or {@code none}. */
+    /** Returns the algorithm that the token declares, such as {@code RS256} or {@code none}. */
     public String algorithm() {
         return header.path("alg").asString("");
     }

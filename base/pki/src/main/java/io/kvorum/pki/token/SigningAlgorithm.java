@@ -25,9 +25,9 @@ public enum SigningAlgorithm {
     PS384("SHA-384", 0),
     PS512("SHA-512", 0);
 
-    /** Of the signature; for PS* of the digest. */
+    /** The JCA name of the signature algorithm or, for PS*, of the digest. */
     private final String jcaName;
-    /** 0 for RSA. */
+    /** The size of the elliptic curve in bits; 0 for RSA. */
     private final int curveBits;
 
     SigningAlgorithm(String jcaName, int curveBits) {
@@ -35,7 +35,7 @@ public enum SigningAlgorithm {
         this.curveBits = curveBits;
     }
 
-    /** @throws IllegalArgumentException for any other kind of key or curve */
+    /** @throws IllegalArgumentException if the key is neither RSA nor EC P-256 */
     static SigningAlgorithm of(Key key) {
         if (key instanceof RSAKey) {
             return RS256;

@@ -113,7 +113,7 @@ class ServiceAccountTokensTest {
     }
 
     @Test
-    void thePublishedKeyIsTheOneATokenNames() throws Exception {
+    void publishedKeyMatchesTheTokensKeyId() throws Exception {
         ServiceAccountTokens tokens = tokens(keys("EC"), List.of());
         String header = tokens.issue(grant()).token().split("\\.")[0];
         JsonNode parsed = JsonMapper.shared().readTree(Base64.getUrlDecoder().decode(header));

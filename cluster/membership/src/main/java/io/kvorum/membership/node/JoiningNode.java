@@ -29,7 +29,7 @@ public record JoiningNode(String name, List<String> addresses, URI server, Path 
         return directory.resolve("etc/k3s-cluster-settings.json");
     }
 
-    /** The servers last known, as K3s keeps them. */
+    /** Returns the file that lists the last known servers, as in K3s. */
     public Path serverList() {
         return directory.resolve("etc/k3s-agent-load-balancer.json");
     }

@@ -24,7 +24,7 @@ public final class OwnNodePassword implements AutoCloseable {
     private final String nodeName;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /** @param file {@code /etc/rancher/node/password} */
+    /** @param file the node password file, normally {@code /etc/rancher/node/password} */
     public OwnNodePassword(Path file, NodePasswords passwords, String nodeName) {
         this.file = file;
         this.passwords = passwords;

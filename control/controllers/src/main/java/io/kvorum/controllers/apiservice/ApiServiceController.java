@@ -30,7 +30,7 @@ public final class ApiServiceController extends KeyedController {
     private static final String BY_SERVICE = "apiservice-service";
     private static final Duration CHECK_EVERY = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(3);
-    /** One that hangs must not keep the others from being checked. */
+    /** Several workers, so that one unresponsive APIService does not delay the checks of the others. */
     private static final int WORKERS = 3;
 
     private final ControllerContext context;

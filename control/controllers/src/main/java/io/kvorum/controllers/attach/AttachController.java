@@ -54,7 +54,7 @@ public final class AttachController extends KeyedController {
     private final Map<ObjectKey, Long> unwantedSinceNanos = new ConcurrentHashMap<>();
 
     public AttachController(ControllerContext context) {
-        super("attachdetach", 1); // a second worker would give a volume to a second node at the same moment
+        super("attachdetach", 1); // two workers could attach a volume to two nodes at once
         this.context = context;
         Informer<Pod> pods = context.informers().of(Pod.class);
         this.claims = context.informers().of(PersistentVolumeClaim.class);
@@ -81,7 +81,7 @@ public final class AttachController extends KeyedController {
         });
     }
 
-    /** Its volume may be free now for pods of other nodes. */
+    /** Enqueues the attachment and its volume's users, because the volume may now be available to pods on other nodes. */
     private void attachmentChanged(VolumeAttachment attachment) {
         enqueue(attachment);
         Optional.ofNullable(attachment.getSpec().getSource().getPersistentVolumeName())

@@ -65,7 +65,7 @@ record MetricsApi(KubernetesClient client) {
         return samples;
     }
 
-    /** By pod. */
+    /** Returns the metric's samples, keyed by pod. */
     Map<String, Sample> ofPods(String namespace, String selector, MetricIdentifier metric) {
         String path = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/%s/pods/*/%s?labelSelector=%s%s"
                 .formatted(
@@ -85,7 +85,7 @@ record MetricsApi(KubernetesClient client) {
         return samples;
     }
 
-    /** @param resource of the object, such as {@code ingresses.networking.k8s.io} */
+    /** @param resource the object's resource, such as {@code ingresses.networking.k8s.io} */
     double ofObject(String namespace, String resource, CrossVersionObjectReference object, MetricIdentifier metric) {
         String name = object.getName();
         String path = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/%s/%s/%s/%s%s"

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * leader changes, as upstream loses them on restart. Not thread-safe.
  */
 final class ScalingHistory {
-    /** No window or period may be longer. */
+    /** The maximum length of a stabilization window or policy period. */
     private static final Duration LONGEST = Duration.ofHours(1);
 
     private static final int CALM_BEFORE_LESS_SECONDS = 300;

@@ -40,7 +40,7 @@ public final class CertificateCleanerController extends KeyedController {
         return expiry.reconcile(key);
     }
 
-    /** Empty for an approved request that still waits for its signer. */
+    /** Returns the time at which the request is deleted; empty for an approved request that is not yet signed. */
     private static Optional<Instant> end(CertificateSigningRequest request) {
         if (Conditions.isUndecided(request)) {
             return Optional.of(OptionalFields.time(request.getMetadata().getCreationTimestamp())

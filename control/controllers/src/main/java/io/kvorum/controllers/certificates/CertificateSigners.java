@@ -10,7 +10,7 @@ public interface CertificateSigners {
     /** Checks whether the request can be signed once it is approved. */
     Verdict examine(CertificateSigningRequestSpec request);
 
-    /** @return the certificate for an acceptable request, in PEM */
+    /** @return the PEM-encoded certificate for a valid request */
     String sign(CertificateSigningRequestSpec request);
 
     /** The result of checking a request against its signer's rules. */

@@ -13,10 +13,10 @@ sealed interface Schedule permits CronSchedule, IntervalSchedule {
     Map<String, String> SHORT_ZONES =
             Map.of("EST", "America/Panama", "MST", "America/Phoenix", "HST", "Pacific/Honolulu", "ROC", "Asia/Taipei");
 
-    /** The latest time after {@code since} and not after now. */
+    /** Returns the latest scheduled time after {@code since} and not after now. */
     Optional<Instant> latest(Instant since, Instant now);
 
-    /** The first time after now; empty when there is none. */
+    /** Returns the first scheduled time after now; empty if there is none. */
     Optional<Instant> next(Instant since, Instant now);
 
     /** @throws IllegalArgumentException if the schedule is malformed */

@@ -208,7 +208,7 @@ public final class DaemonSetController extends KeyedController {
                 .orElse(NodePods.Fit.NO_NODE);
     }
 
-    /** The node a pod runs on or is bound for. */
+    /** Returns the node that the pod runs on or is to be scheduled to. */
     private static String target(Pod pod) {
         if (PodState.isScheduled(pod)) {
             return pod.getSpec().getNodeName();

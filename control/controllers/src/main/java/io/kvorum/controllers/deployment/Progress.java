@@ -188,7 +188,7 @@ final class Progress {
                 .findFirst();
     }
 
-    /** Sets a condition; one with the same status and reason keeps its times. */
+    /** Sets a condition, keeping its timestamps if the status and reason are unchanged. */
     static DeploymentStatus with(
             DeploymentStatus status, String type, String value, String reason, String message, Instant now) {
         Optional<DeploymentCondition> known = condition(status, type);

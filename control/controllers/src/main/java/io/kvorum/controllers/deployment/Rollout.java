@@ -96,7 +96,7 @@ final class Rollout {
         return space <= 0 ? currentCount : currentCount + Math.min(space, wanted - currentCount);
     }
 
-    /** One step of a rolling update: first grow the new, then shrink the old as far as availability allows. */
+    /** Plans one step of a rolling update: scales up the new ReplicaSet, then scales down the old ones as far as availability allows. */
     static Plan roll(Deployment deployment, ReplicaSet current, List<ReplicaSet> old) {
         int total = count(current) + count(old);
         int next = nextOfCurrent(deployment, count(current), total);
@@ -148,7 +148,7 @@ final class Rollout {
         }
     }
 
-    /** Spreads a changed total over the ReplicaSets, in the middle of a rollout in proportion to their sizes. */
+    /** Distributes a changed replica count over the ReplicaSets; during a rollout, in proportion to their sizes. */
     static Plan rescale(Deployment deployment, Optional<ReplicaSet> current, List<ReplicaSet> old) {
         int wanted = replicas(deployment);
         List<ReplicaSet> active = new ArrayList<>(old);
@@ -204,7 +204,7 @@ final class Rollout {
         return new Plan(counts);
     }
 
-    /** This set's part of the change, measured against the total that was allowed when it got its size. */
+    /** Returns this ReplicaSet's share of the change, relative to the maximum total replicas when it was last scaled. */
     private static int share(ReplicaSet set, int allowed, int toAdd, int added) {
         Map<String, String> annotations = OptionalFields.or(set.getMetadata().getAnnotations());
         int formerly;

@@ -71,7 +71,7 @@ record PodEndpoint(Pod pod, List<Port> ports) {
                 .findFirst();
     }
 
-    /** The pod's address of a family, {@code IPv4} or {@code IPv6}. */
+    /** Returns the pod's address in the given family, {@code IPv4} or {@code IPv6}. */
     Optional<String> address(String family) {
         Stream<String> all = Stream.concat(
                 Stream.of(pod.getStatus().getPodIP()),

@@ -151,7 +151,7 @@ final class Slices {
         return mine;
     }
 
-    /** Keeps endpoints in the slices they are in, fills gaps, opens new slices for the rest, drops empty ones. */
+    /** Keeps endpoints in their current slices, fills free capacity, creates slices for the rest and removes empty slices. */
     private static void place(
             Service service, Group group, List<Endpoint> wanted, List<EndpointSlice> mine, Changes changes) {
         Map<String, Endpoint> open = new LinkedHashMap<>();

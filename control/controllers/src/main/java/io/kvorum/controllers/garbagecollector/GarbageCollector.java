@@ -58,7 +58,7 @@ public final class GarbageCollector implements Controller {
     private final WorkQueue<String> queue = new WorkQueue<>(Backoff.CONTROLLER);
     private final Map<String, MetadataWatch> watches = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
-    /** Has a permit when there may be new kinds. */
+    /** Released when new kinds may have been added. */
     private final Semaphore newKinds = new Semaphore(0);
 
     private volatile Map<String, ApiResource> resourcesByKind = Map.of();
@@ -159,7 +159,7 @@ public final class GarbageCollector implements Controller {
         }
     }
 
-    /** Events own nothing, are owned by nothing and are many. */
+    /** Returns true if the resource is watched. Events are excluded because they are numerous and have no owners or dependents. */
     private static boolean isFollowed(ApiResource resource) {
         return resource.can("delete")
                 && resource.can("list")
@@ -361,7 +361,9 @@ public final class GarbageCollector implements Controller {
         }
         String namespace = resource.namespaced() ? dependent.object().key().namespace() : "";
         if (resource.namespaced() && namespace.isEmpty()) {
-            return Standing.SOLID; // a cluster-scoped object cannot have a namespaced owner: never delete on a mistake
+            return Standing
+                    .SOLID; // a cluster-scoped object cannot have a namespaced owner; an invalid reference must not
+            // cause a deletion
         }
         var key = new ObjectKey(namespace, reference.path("name").asString());
         return standingAt(resource.path(key), uid);

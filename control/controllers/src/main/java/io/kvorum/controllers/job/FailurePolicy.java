@@ -72,7 +72,7 @@ final class FailurePolicy {
         return isMeant && code != 0 && wanted.getValues().contains(code) == "In".equals(wanted.getOperator());
     }
 
-    /** Zero also for a container that has not ended. */
+    /** Returns the container's exit code, or zero if it has not terminated. */
     private static int exitCode(ContainerStatus container) {
         return container.getState() == null || container.getState().getTerminated() == null
                 ? 0

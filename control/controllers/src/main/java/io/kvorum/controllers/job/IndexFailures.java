@@ -66,7 +66,7 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
                 : Map.of(COUNT, Integer.toString(counted), IGNORED_COUNT, Integer.toString(ignored));
     }
 
-    /** The indexes that are not tried again. */
+    /** Returns the failed indexes that will not be retried. */
     NavigableSet<Integer> exhausted() {
         int limit = OptionalFields.or(job.getSpec().getBackoffLimitPerIndex(), Integer.MAX_VALUE);
         NavigableSet<Integer> exhausted = new TreeSet<>();

@@ -59,7 +59,10 @@ public final class ClaimProtectionController extends KeyedController {
                 .getItems();
     }
 
-    /** A pod without a node does not count: the scheduler gives it none while its claim is being deleted. */
+    /**
+     * Returns true if a pod uses the claim. Unscheduled pods are ignored, because they are not scheduled while the claim is being
+     * deleted.
+     */
     private static boolean isUsed(PersistentVolumeClaim claim, Collection<Pod> pods) {
         return pods.stream().filter(PodState::isScheduled).anyMatch(pod -> PodClaims.isUsedBy(pod, claim));
     }

@@ -53,7 +53,9 @@ public final class VolumeProtectionController extends KeyedController {
         return Result.done();
     }
 
-    /** The claims decide, not the volume's phase, which may date from before its claim was deleted. */
+    /**
+     * Returns true if a claim is bound to the volume. The volume's phase is ignored, because it may be stale after the claim's deletion.
+     */
     private boolean isBound(PersistentVolume volume) {
         Optional<ObjectReference> holder = Optional.ofNullable(volume.getSpec().getClaimRef());
         boolean isHeld = holder.flatMap(reference -> context.api()

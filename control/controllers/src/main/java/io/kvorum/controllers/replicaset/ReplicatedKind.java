@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 interface ReplicatedKind<T extends HasMetadata> {
     Class<T> kind();
 
-    /** As owner references spell it. */
+    /** Returns the kind as written in owner references. */
     String kindName();
 
     int replicas(T object);
@@ -27,6 +27,6 @@ interface ReplicatedKind<T extends HasMetadata> {
 
     ReplicaStatus status(T object);
 
-    /** A copy with this status, and the condition ReplicaFailure as given. */
+    /** Returns a copy with the given status and ReplicaFailure condition. */
     T withStatus(T object, ReplicaStatus status, String now);
 }

@@ -107,7 +107,7 @@ public final class TemplateClaims extends KeyedController {
                                         .isPresent()));
     }
 
-    /** The claim's name; empty while there is no template. */
+    /** Creates the claim unless it exists and returns its name; empty if the template does not exist. */
     private Optional<String> provide(Pod pod, PodResourceClaim reference) {
         Wanted wanted = new Wanted(pod.getMetadata().getUid(), reference.getName());
         Optional<String> before = claims.controlledBy(wanted.podUid()).stream()
@@ -164,7 +164,7 @@ public final class TemplateClaims extends KeyedController {
         return metadata == null || metadata.getAnnotations() == null ? Map.of() : metadata.getAnnotations();
     }
 
-    /** Both names, each shortened by its share where they are too long together. */
+    /** Joins the pod and claim names, truncating both proportionally if the result is too long. */
     static String prefix(String pod, String claim) {
         int length = pod.length() + claim.length();
         return length <= LONGEST_PREFIX

@@ -215,7 +215,7 @@ public final class StatefulSetController extends KeyedController {
             return true;
         }
 
-        /** False while the others have to wait for this one. */
+        /** Creates the pod with this ordinal; returns false if the other pods must wait for it. */
         private boolean create(int ordinal) {
             boolean isOld = ordinal < first + keptAtCurrentRevision() && !currentName.equals(updateName);
             Optional<PodTemplateSpec> old =

@@ -41,13 +41,13 @@ class PodUsageTest {
     }
 
     @Test
-    void theUseIsSharedAmongEnoughPods() {
+    void replicaCountIsSufficientForTheUsage() {
         assertThat(replicas(uses(100), uses(100))).isEqualTo(4);
         assertThat(replicas(uses(20), uses(20), uses(20))).isEqualTo(2);
     }
 
     @Test
-    void smallDifferencesChangeNothing() {
+    void differencesWithinToleranceDoNotCauseScaling() {
         assertThat(replicas(uses(54), uses(54))).isEqualTo(2);
         assertThat(replicas(uses(46), uses(46))).isEqualTo(2);
     }
@@ -67,7 +67,7 @@ class PodUsageTest {
     }
 
     @Test
-    void podsThatRequestNothingAreNotScaled() {
+    void podsWithoutResourceRequestsAreNotScaled() {
         assertThatThrownBy(() -> replicas(new PodUsage(OptionalDouble.of(10), 0, true)))
                 .hasMessageContaining("requests are zero");
     }

@@ -56,7 +56,7 @@ class ScheduleTest {
     }
 
     @Test
-    void anIntervalIsCountedFromTheLastTime() {
+    void intervalIsCountedFromTheLastRun() {
         Schedule schedule = Schedule.parse("@every 1m30s", BERLIN);
         Instant created = Instant.parse("2026-01-01T00:00:10Z");
         List<Optional<Instant>> times = new ArrayList<>();

@@ -28,7 +28,7 @@ class RollingUpdateTest {
     }
 
     @Test
-    void anOldPodThatDoesNotServeIsReplacedWhateverTheSurge() {
+    void unavailableOldPodIsReplacedRegardlessOfMaxSurge() {
         Place broken = new Place("b", Optional.of(OLD), false, false, false);
         assertThat(RollingUpdate.surging(List.of(old("a"), broken), 1).surging())
                 .containsExactlyInAnyOrder("a", "b");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class PodGcControllerTest {
     @Test
-    void deletedPodsOfANodeOutOfServiceAreRemovedByForce() {
+    void terminatingPodsOfAnOutOfServiceNodeAreForceDeleted() {
         Pod deleted = pod("deleted", "2026-01-01T00:00:00Z");
         List<Pod> pods = List.of(deleted, pod("running", null));
         assertThat(PodGcController.leftOnSwitchedOff(pods, List.of(node("Unknown", true))))

@@ -66,7 +66,7 @@ class StaleCacheTest {
     }
 
     @Test
-    void aClaimIsNotGivenToASetThatLeavesItBehind() throws InterruptedException {
+    void claimIsNotOwnedByAStatefulSetThatOrphansIt() throws InterruptedException {
         StatefulSet set = api.create(new StatefulSetBuilder()
                 .withNewMetadata()
                 .withNamespace("default")

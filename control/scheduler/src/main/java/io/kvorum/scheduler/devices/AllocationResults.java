@@ -64,7 +64,7 @@ final class AllocationResults {
         return all;
     }
 
-    /** Null where the devices can be used on every node. */
+    /** Returns null if the devices can be used on every node. */
     private static @Nullable NodeSelector nodes(List<Choice> chosen, Node node) {
         if (chosen.stream().anyMatch(choice -> choice.device().isBoundToNode())) {
             return new NodeSelectorBuilder()

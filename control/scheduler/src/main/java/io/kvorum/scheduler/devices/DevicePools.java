@@ -83,7 +83,7 @@ public final class DevicePools {
         return new DeviceId(pool.driver(), pool.name(), device.getName());
     }
 
-    /** In the order of drivers, pools and slices. */
+    /** Returns the node's devices, ordered by driver, pool and slice. */
     List<PublishedDevice> on(Node node) {
         return pools.stream()
                 .filter(Pool::isComplete)

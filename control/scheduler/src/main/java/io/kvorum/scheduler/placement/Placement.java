@@ -17,7 +17,7 @@ public sealed interface Placement {
 
     /** A failure that does not depend on the nodes. */
     record Blocked(int nodes, String obstacle) implements Placement {
-        /** Such as {@code 0/1 nodes are available: persistentvolumeclaim "data" not found.} */
+        /** Returns a message such as {@code 0/1 nodes are available: persistentvolumeclaim "data" not found.} */
         public String message() {
             return "0/" + nodes + " nodes are available: " + obstacle + ".";
         }
@@ -25,7 +25,7 @@ public sealed interface Placement {
 
     /** The number of nodes, the number rejected for each reason, and the locations of the pod's volumes. */
     record Nowhere(int nodes, Map<String, Integer> reasons, List<String> volumes) implements Placement {
-        /** Such as {@code 0/1 nodes are available: 1 Insufficient cpu.} */
+        /** Returns a message such as {@code 0/1 nodes are available: 1 Insufficient cpu.} */
         public String message() {
             if (nodes == 0) {
                 return "no nodes available to schedule pods";

@@ -47,7 +47,7 @@ class ContainerLogTest {
     }
 
     @Test
-    void whatIsAddedIsFollowed() throws Exception {
+    void appendedLinesAreFollowed() throws Exception {
         read(Optional.of(0L), looks(() -> {}, () -> add("three"), () -> add("four")));
         assertThat(seen).containsExactly("three\n", "four\n");
     }
@@ -95,7 +95,7 @@ class ContainerLogTest {
     }
 
     @Test
-    void aCallerMayHaveEnough() throws Exception {
+    void callerCanStopReadingEarly() throws Exception {
         new ContainerLog(log, new LineSink() {
                     @Override
                     public boolean take(LogLine line) {

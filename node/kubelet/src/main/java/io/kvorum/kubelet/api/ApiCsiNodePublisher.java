@@ -116,7 +116,7 @@ public final class ApiCsiNodePublisher implements CsiNodePublisher {
                 .build();
     }
 
-    /** False when there is no CSINode yet. */
+    /** Returns false if the CSINode does not exist yet. */
     private boolean replace(String driver, Optional<CSINodeDriver> entry) {
         Optional<CSINode> before = api.find(CSINode.class, key);
         if (before.isEmpty()) {

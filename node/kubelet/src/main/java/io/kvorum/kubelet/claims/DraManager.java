@@ -175,7 +175,7 @@ public final class DraManager {
         }
     }
 
-    /** @param reference by which the pod's containers name the claim */
+    /** @param reference the name by which the pod's containers refer to the claim */
     private List<PreparedDevice> devices(Pod pod, String reference) throws IOException {
         Optional<ObjectKey> key = pod.getSpec().getResourceClaims().stream()
                 .filter(each -> each.getName().equals(reference))

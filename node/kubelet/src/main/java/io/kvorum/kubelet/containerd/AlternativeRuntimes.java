@@ -70,7 +70,7 @@ public final class AlternativeRuntimes {
         return toml.toString();
     }
 
-    /** @throws ContainerdUnavailable when this configuration does not have the handler: containerd would run no pod at all */
+    /** @throws ContainerdUnavailable if the configuration lacks the handler, because containerd could then run no pods */
     static void require(String handler, String configuration) {
         boolean isChosen = !handler.equals(ContainerDefaults.USUAL.runtime());
         if (isChosen && !isIn(configuration, handler)) {

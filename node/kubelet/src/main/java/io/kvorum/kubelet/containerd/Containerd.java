@@ -103,7 +103,7 @@ public final class Containerd implements AutoCloseable {
         return process.map(ProcessHandle::isAlive).orElse(false);
     }
 
-    /** Writes config.toml; false if it differs from what a running containerd was started with. */
+    /** Writes config.toml. Returns true if it is unchanged, so that a running containerd need not be restarted. */
     private boolean writeConfiguration() {
         Path file = settings.paths().containerdConfig();
         try {

@@ -17,7 +17,7 @@ public record ContainerdSettings(
     private static final String LOCAL_PULL =
             "\n[plugins.\"io.containerd.cri.v1.images\"]\n  use_local_image_pull = true\n";
 
-    /** The file, as containerd 1.6 and later read it. */
+    /** Returns the configuration file in the format of containerd 1.6 and later. */
     public String toToml() {
         return """
                 # Written at every start. Put your own version beside it as config.toml.tmpl.

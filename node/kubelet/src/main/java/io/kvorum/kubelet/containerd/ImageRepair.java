@@ -31,7 +31,7 @@ public final class ImageRepair {
         this.cri = cri;
     }
 
-    /** @param images their ids */
+    /** @param images the image IDs */
     public void remove(Set<String> images) {
         LOG.atWarn()
                 .addKeyValue("images", images)

@@ -34,13 +34,13 @@ public interface ClusterObjects {
 
     Optional<Node> node(String name);
 
-    /** The handler of a RuntimeClass; empty when there is no such class. */
+    /** Returns the handler of a RuntimeClass, or empty if the class does not exist. */
     Optional<String> runtimeHandler(String runtimeClass);
 
-    /** Every Service, or at least those of this namespace and of {@code default}. */
+    /** Returns at least the Services in this namespace and in {@code default}, and possibly all Services. */
     List<Service> services(String namespace);
 
-    /** A fresh token of a service account, bound to this pod. */
+    /** Requests a new service account token that is bound to the pod. */
     Token token(PodRef pod, String serviceAccount, Optional<String> audience, long expirationSeconds);
 
     /** The token is secret: its text never appears in {@link #toString}. */

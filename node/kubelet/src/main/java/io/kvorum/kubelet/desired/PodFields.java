@@ -32,7 +32,7 @@ public record PodFields(
         this(pod, nodeAddress, podAddresses, nodeCpuMilli, nodeMemoryBytes, 0);
     }
 
-    /** Empty for a path that is not one of the downward API's. */
+    /** Returns empty if the downward API does not support the path. */
     public Optional<String> field(String path) {
         var metadata = pod.getMetadata();
         return switch (path) {

@@ -64,7 +64,7 @@ public final class PodResources {
         return sum.withLimits(cpuBounded ? sum.cpuLimitMilli() : 0, memoryBounded ? sum.memoryLimit() : 0);
     }
 
-    /** A container without a limit has the pod's: runtimes such as Java's look for it in their own cgroup. */
+    /** Uses the pod's limit for a container without one, because runtimes such as the JVM read the limit from their own cgroup. */
     public ResourceAmounts of(Container container) {
         ResourceAmounts own = ResourceAmounts.of(container);
         long cpuLimit = own.cpuLimitMilli() > 0 ? own.cpuLimitMilli() : declared.cpuLimitMilli();

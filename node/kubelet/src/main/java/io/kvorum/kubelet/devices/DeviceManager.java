@@ -269,7 +269,10 @@ public final class DeviceManager implements AutoCloseable {
                                         healthy.size())));
     }
 
-    /** The scheduler counts a device once for the containers of a pod that run one after the other. */
+    /**
+     * Matches the containers that never run at the same time as {@code next}. The scheduler counts a device only once for such
+     * containers.
+     */
     private static Predicate<String> endedBefore(Pod pod, Container next) {
         Set<String> initial = pod.getSpec().getInitContainers().stream()
                 .filter(each -> !"Always".equals(each.getRestartPolicy()))

@@ -106,7 +106,7 @@ final class EphemeralStorageLimits {
                 .orElse(0L);
     }
 
-    /** In the largest unit that leaves no fraction. */
+    /** Formats the size in the largest unit that gives a whole number. */
     static String text(long bytes) {
         int unit = 0;
         long amount = bytes;

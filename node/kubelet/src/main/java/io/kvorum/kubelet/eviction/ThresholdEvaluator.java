@@ -16,7 +16,7 @@ import java.util.Optional;
 /** Evaluates observed levels against the eviction thresholds and earlier observations. Uses no clock or I/O. Not thread-safe. */
 final class ThresholdEvaluator {
     private final EvictionSettings settings;
-    /** Since when each threshold has been crossed. */
+    /** The time at which each threshold was crossed. */
     private final Map<Threshold, Instant> since = new HashMap<>();
 
     private final Map<EvictionSignal.Condition, Instant> lastTrue = new EnumMap<>(EvictionSignal.Condition.class);

@@ -84,7 +84,7 @@ public final class FibreChannelVolumes {
     }
 
     private void scanFor(FibreChannelDisk disk) throws IOException, InterruptedException {
-        if (present(disk).isEmpty()) { // another pod's search may have found it
+        if (present(disk).isEmpty()) { // a scan for another pod may have found the disk
             links.scan();
             long until = System.nanoTime() + timeout.toNanos();
             while (present(disk).isEmpty() && System.nanoTime() < until) {

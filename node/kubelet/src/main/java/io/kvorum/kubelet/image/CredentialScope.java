@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * as {@code *.registry.local:5000/team}.
  */
 record CredentialScope(List<String> hostParts, String port, String path) {
-    /** The closest match first. */
+    /** Sorts the most specific scope first. */
     static final Comparator<CredentialScope> CLOSEST_FIRST = Comparator.comparingInt(
                     (CredentialScope scope) -> scope.path.length())
             .reversed()
@@ -51,7 +51,7 @@ record CredentialScope(List<String> hostParts, String port, String path) {
                 slash < 0 ? "" : text.substring(slash));
     }
 
-    /** Host and port, as registries are named elsewhere. */
+    /** Returns the registry name: the host and, if set, the port. */
     String registry() {
         return String.join(".", hostParts) + (port.isEmpty() ? "" : ":" + port);
     }

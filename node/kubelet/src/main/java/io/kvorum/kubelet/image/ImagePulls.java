@@ -62,7 +62,7 @@ public final class ImagePulls {
     /** Images that are in archives on this host but not imported yet. */
     @FunctionalInterface
     public interface SpareImages {
-        /** @return false when there is no such image */
+        /** @return false if the image does not exist */
         boolean bring(String image);
 
         /**

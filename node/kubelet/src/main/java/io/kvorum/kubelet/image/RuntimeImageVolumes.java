@@ -49,7 +49,7 @@ public final class RuntimeImageVolumes implements ImageVolumes {
         bring(
                 pod,
                 new ContainerBuilder()
-                        .withName("volume " + volume.getName()) // no container has such a name
+                        .withName("volume " + volume.getName()) // cannot collide with a container name
                         .withImage(image)
                         .withImagePullPolicy(volume.getImage().getPullPolicy())
                         .build());

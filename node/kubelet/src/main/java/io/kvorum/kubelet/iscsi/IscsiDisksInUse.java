@@ -29,12 +29,12 @@ public final class IscsiDisksInUse {
         Files.createDirectories(of(podUid).resolve(disk.iqn()).resolve(String.valueOf(disk.lun())));
     }
 
-    /** The targets whose disks a pod has. */
+    /** Returns the targets whose disks the pod uses. */
     public List<String> targets(String podUid) throws IOException {
         return Directories.names(of(podUid));
     }
 
-    /** The disks that a pod has of a target. */
+    /** Returns the LUNs of the target that the pod uses. */
     public List<Integer> luns(String podUid, String target) throws IOException {
         return Directories.names(of(podUid).resolve(target)).stream()
                 .map(Integer::valueOf)

@@ -110,7 +110,7 @@ final class IscsiSessions {
         }
     }
 
-    /** The block devices of a target, as {@code sda}: of one disk, or of all. */
+    /** Returns the target's block device names, such as {@code sda}, for one LUN or for all. */
     List<String> devices(String iqn, Optional<Integer> lun) throws IOException {
         List<String> found = new ArrayList<>();
         for (Path session : children(sessions, "session*")) {

@@ -35,10 +35,10 @@ public final class IscsiVolumes {
     /** Locks logins and logouts, and each disk. */
     private final DiskLock turns = new DiskLock();
 
-    /** How many pods are about to mount a disk, by its {@link #name}. */
+    /** The number of pods that are mounting each disk, keyed by {@link #name}. */
     private final Map<String, Integer> mounting = new ConcurrentHashMap<>();
 
-    /** @param records where the targets' names are kept */
+    /** @param records the directory that records the targets that the kubelet has logged in to */
     public IscsiVolumes(Path records, Mounts mounts) {
         this(
                 new IscsiSessions(

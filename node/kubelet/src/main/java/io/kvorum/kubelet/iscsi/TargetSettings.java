@@ -42,7 +42,7 @@ record TargetSettings(List<Path> directories) {
 
     private static String line(Map.Entry<String, String> setting) {
         String value = setting.getValue().strip();
-        if (value.lines().count() > 1) { // never with the value, which may be secret
+        if (value.lines().count() > 1) { // the message omits the value, which may be secret
             throw new IscsiFailed("%s has more than one line".formatted(setting.getKey()));
         }
         return setting.getKey() + " = " + value;

@@ -184,7 +184,7 @@ public final class Cgroups {
         return hierarchy.resolve(path.substring(1)).resolve(name);
     }
 
-    /** Removes a cgroup and what is below it; a process still in it keeps it alive, and the next call tries again. */
+    /** Removes a cgroup and its descendants. A cgroup that still contains a process remains, and the next call retries. */
     public void remove(String path) {
         for (Path hierarchy : hierarchies()) {
             Path folder = hierarchy.resolve(path.substring(1));

@@ -150,7 +150,7 @@ public final class HostInfo {
         return directory.toFile().getUsableSpace();
     }
 
-    /** Such as {@code /dev/sda1}. */
+    /** Returns the device that holds the directory, such as {@code /dev/sda1}. */
     public String diskDevice(Path directory) {
         try {
             return Files.getFileStore(directory).name();

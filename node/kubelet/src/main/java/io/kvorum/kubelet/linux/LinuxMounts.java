@@ -66,7 +66,7 @@ public final class LinuxMounts implements Mounts {
 
     @Override
     public void mountTmpfs(Path target, Tmpfs options) {
-        // Kernels before 6.4 do not know noswap.
+        // Kernels before 6.4 do not support noswap.
         int errno = options.swappable() ? EINVAL : mountTmpfs(target, options.text() + ",noswap");
         if (errno == EINVAL) {
             errno = mountTmpfs(target, options.text());
@@ -141,7 +141,7 @@ public final class LinuxMounts implements Mounts {
         return mount(Optional.empty(), target, Optional.empty(), propagation | MS_REC, Optional.empty());
     }
 
-    /** The errno, or 0. */
+    /** Returns the errno, or 0 on success. */
     private int mount(
             Optional<String> source, Path target, Optional<String> kind, long flags, Optional<String> options) {
         try (Arena arena = Arena.ofConfined()) {

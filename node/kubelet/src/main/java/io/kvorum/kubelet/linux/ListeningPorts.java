@@ -86,7 +86,7 @@ public final class ListeningPorts {
         return address.matches("0+") || own.contains(address);
     }
 
-    /** {@code 0B02000A} for {@code 10.0.2.11}. */
+    /** Converts an address to the format of the kernel's socket table: {@code 10.0.2.11} becomes {@code 0B02000A}. */
     private static String inTable(String address) {
         return List.of(address.split("\\.", -1)).reversed().stream()
                 .map(part -> "%02X".formatted(Integer.parseInt(part)))
@@ -116,7 +116,7 @@ public final class ListeningPorts {
                     .filter(socket -> socket.port() < FIRST_OF_OTHERS)
                     .toList();
         } catch (IOException noSuchProtocol) {
-            return List.of(); // a kernel without IPv6 has no table of it
+            return List.of(); // a kernel without IPv6 has no IPv6 socket table
         }
     }
 }

@@ -19,9 +19,9 @@ public interface Mounts {
     void mountLayers(Path target, List<String> options);
 
     /**
-     * Mounts the file system on a block device.
+     * Mounts the file system of a block device.
      *
-     * @param kind such as {@code ext4}
+     * @param kind the file system type, such as {@code ext4}
      */
     void mountDisk(String kind, Path device, Path target, List<String> options);
 

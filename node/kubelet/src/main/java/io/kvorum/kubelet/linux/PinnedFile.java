@@ -38,7 +38,7 @@ public final class PinnedFile implements AutoCloseable {
         return Path.of("/proc/self/fd", Integer.toString(descriptor));
     }
 
-    /** Type and permission bits as they were when it was opened. */
+    /** Returns the type and permission bits that the file had when it was opened. */
     public int mode() {
         return mode;
     }

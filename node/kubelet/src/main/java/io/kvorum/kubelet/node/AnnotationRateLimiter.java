@@ -18,7 +18,7 @@ final class AnnotationRateLimiter {
     private Instant writtenAt = Instant.EPOCH;
     private Instant lookedAt = Instant.EPOCH;
 
-    /** The Node was registered with these. */
+    /** Records the annotations that the Node was registered with. */
     void registered(SortedMap<String, String> annotations) {
         known = annotations;
     }

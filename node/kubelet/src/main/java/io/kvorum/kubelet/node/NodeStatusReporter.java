@@ -151,7 +151,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         annotate();
     }
 
-    /** Reports what changed; on the status thread only, after registration. */
+    /** Reports changes. Must be called only on the status thread, after registration. */
     private void report() {
         Instant now = clock.instant();
         NodeHealth found = sources.health().get();

@@ -148,7 +148,7 @@ final class PodActions {
         }
     }
 
-    /** Creates and starts a container whose image is on the node; its id. */
+    /** Creates and starts a container whose image is on the node, and returns its ID. */
     String startContainer(
             Pod pod, Container container, int attempt, ObservedSandbox sandbox, Optional<String> processesOf) {
         ContainerSpec spec = new ContainerSpec(pod, container);
@@ -258,7 +258,7 @@ final class PodActions {
         }
     }
 
-    /** The link by which log collectors find a container's log. */
+    /** Creates the link through which log collectors find a container's log. */
     private void linkLog(Path log, String container, String id) {
         Path link = logLink(container, id);
         try {

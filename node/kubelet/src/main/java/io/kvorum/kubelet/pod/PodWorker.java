@@ -504,7 +504,7 @@ final class PodWorker {
                 .orElseThrow(() -> new IllegalStateException("plan names container " + name + " that the pod lacks"));
     }
 
-    /** The postStart hook, and then the probes. */
+    /** Runs the postStart hook, then starts the probes. */
     private void begin(Pod pod, Container container, String id, PodObservation observed) {
         Checks.Subject subject = subject(pod, container, id, observed);
         boolean goesOn = hooks.postStart(pod, subject, () -> probes.begin(pod, subject, false));

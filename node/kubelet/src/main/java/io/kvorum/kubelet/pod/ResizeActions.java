@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Updates the limits of running containers and of their pod's cgroup. Used only by the pod worker's thread. */
 final class ResizeActions {
-    /** Zero would leave a limit as it is. */
+    /** Removes a limit; zero would leave it unchanged. */
     private static final long NO_LIMIT = -1;
 
     private final PodWorkerContext environment;
@@ -27,7 +27,7 @@ final class ResizeActions {
         limit(pod, new PodResources(before).total().wider(new PodResources(pod).total()));
     }
 
-    /** Limits the pod's cgroup to what its containers have now. */
+    /** Sets the limits of the pod's cgroup to match the current resources of its containers. */
     void settle(Pod pod) {
         limit(pod, new PodResources(pod).total());
     }

@@ -22,7 +22,7 @@ final class StatusPublisher {
     private record Report(Pod pod, PodStatus status, boolean last) {}
 
     private final PodStatusSink sink;
-    /** The newest report of each pod that is not delivered yet. */
+    /** The latest undelivered report of each pod. */
     private final Map<String, Report> waiting = new ConcurrentHashMap<>();
     /** The last status delivered; removed with the pod. */
     private final Map<String, PodStatus> delivered = new ConcurrentHashMap<>();

@@ -61,7 +61,7 @@ public final class Checks {
         return CheckOutcome.HEALTHY;
     }
 
-    /** Runs a lifecycle hook; an unhealthy outcome is a failed hook. */
+    /** Runs a lifecycle hook. An unhealthy outcome means that the hook failed. */
     public CheckOutcome run(LifecycleHandler hook, Subject subject, Optional<Duration> limit)
             throws InterruptedException {
         Duration timeout = limit.orElse(LONGEST_HOOK);

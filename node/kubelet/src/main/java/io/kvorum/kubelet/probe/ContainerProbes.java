@@ -19,13 +19,13 @@ public final class ContainerProbes implements AutoCloseable {
 
         void ready(boolean ready);
 
-        /** The container must be restarted; {@code kind} is {@code liveness} or {@code startup}. */
+        /** Reports that the container must be restarted. {@code kind} is {@code liveness} or {@code startup}. */
         void failed(String kind, Optional<Duration> grace);
 
         /** One check has finished; {@code kind} may also be {@code readiness}. */
         void checked(String kind, boolean isHealthy);
 
-        /** One check failed; for the Unhealthy event. */
+        /** Reports a single failed check, for the Unhealthy event. */
         void unhealthy(String message);
 
         /** A check succeeded with a warning, for the ProbeWarning event. */

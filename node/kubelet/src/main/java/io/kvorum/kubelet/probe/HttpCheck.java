@@ -58,7 +58,7 @@ final class HttpCheck {
             return "%s://%s%s".formatted(tls ? "https" : "http", Checks.authority(host, port), path);
         }
 
-        /** @param location absolute, or relative to this one */
+        /** @param location an absolute URL, or one relative to this target */
         Target redirected(String location) throws IOException {
             try {
                 String withoutQuery = path.substring(0, path.indexOf('?') < 0 ? path.length() : path.indexOf('?'));
@@ -172,7 +172,7 @@ final class HttpCheck {
         return (int) Math.min(millis, Integer.MAX_VALUE);
     }
 
-    /** Up to the empty line, or what there is of it. */
+    /** Reads the response head up to the empty line, or as much of it as arrives. */
     private String head(Socket socket, InputStream in) throws IOException {
         return read(socket, in, LONGEST_HEAD_BYTES, text -> endsWith(text, "\n\r\n") || endsWith(text, "\n\n"));
     }

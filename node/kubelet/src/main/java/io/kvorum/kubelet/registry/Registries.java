@@ -72,7 +72,7 @@ public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String,
         return Optional.ofNullable(access.get(ownName(host))).or(() -> Optional.ofNullable(access.get(ALL_OTHERS)));
     }
 
-    /** Every single host that is named anywhere, mirrors too. */
+    /** Returns every individual host in the configuration, including mirrors. */
     SortedSet<String> hosts() {
         SortedSet<String> hosts = names();
         mirrors.values().forEach(urls -> urls.forEach(url -> hosts.add(ownName(url.getAuthority()))));

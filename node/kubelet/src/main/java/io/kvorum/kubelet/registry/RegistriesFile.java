@@ -49,7 +49,7 @@ final class RegistriesFile {
     /** The parsed file, and a message with file and line for each ignored entry. */
     record Reading(Registries registries, List<String> complaints) {}
 
-    /** {@link Registries#NONE} when the file is not there. */
+    /** Uses {@link Registries#NONE} if the file does not exist. */
     static Reading read(Path file) {
         return new RegistriesFile(file).read();
     }

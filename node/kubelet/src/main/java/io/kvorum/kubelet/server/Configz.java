@@ -70,7 +70,7 @@ final class Configz {
         return amount.share() > 0 ? Math.round(amount.share() * 100) + "%" : Long.toString(amount.count());
     }
 
-    /** As Go writes it: {@code 2m0s}. */
+    /** Formats a duration as Go does: {@code 2m0s}. */
     private static String text(Duration duration) {
         String hours = duration.toHours() > 0 ? duration.toHours() + "h" : "";
         String minutes = duration.toMinutes() > 0 ? duration.toMinutesPart() + "m" : "";

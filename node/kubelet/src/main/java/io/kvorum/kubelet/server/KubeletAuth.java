@@ -42,7 +42,7 @@ final class KubeletAuth {
 
     private final AccessReviews reviews;
     private final Semaphore turns = new Semaphore(MAX_AT_ONCE);
-    /** By the token's hash, so that no token stays in memory. */
+    /** Keyed by the token's hash, so that no token stays in memory. */
     private final ExpiringCache<String, Optional<Caller>> callers;
 
     private final ExpiringCache<Right, Boolean> rights;
@@ -112,7 +112,7 @@ final class KubeletAuth {
                 || subject.commonName().equals("kube-apiserver");
     }
 
-    /** A certificate's common name is the user, its organizations are the groups. */
+    /** Maps a certificate's common name to the user and its organizations to the groups. */
     private static Caller named(SubjectName subject) {
         List<String> groups = new ArrayList<>(subject.organizations());
         groups.add("system:authenticated");

@@ -14,7 +14,7 @@ record LogRequest(
         Optional<Long> limitBytes,
         Optional<Instant> since) {
 
-    /** @throws IllegalArgumentException when a number or time cannot be read */
+    /** @throws IllegalArgumentException if a number or time cannot be parsed */
     static LogRequest of(QueryParameters query, Instant now) {
         Optional<Instant> since = query.first("sinceSeconds")
                 .map(Long::parseLong)

@@ -30,7 +30,7 @@ final class EmptyDirs {
     private static final int WORLD_WRITABLE = 0777;
     private static final int SETGID = 02000;
     private static final String HUGE_PAGES = "HugePages";
-    /** Nothing else may follow the size: it becomes one of the mount's options. */
+    /** Allows nothing after the size, because the size becomes a mount option. */
     private static final Pattern HUGE_PAGES_OF_SIZE = Pattern.compile(HUGE_PAGES + "-([1-9][0-9]*[KMG]i)");
 
     private final Mounts mounts;

@@ -58,7 +58,7 @@ public final class FileVariables {
         boolean isOwn = pod.getSpec().getVolumes().stream()
                 .anyMatch(each -> each.getName().equals(selector.getVolumeName()) && each.getEmptyDir() != null);
         if (volume == null || !isOwn) {
-            // This process may read what the container must not.
+            // The kubelet can read files that the container must not see.
             throw new IOException("variables can only be read from an emptyDir volume of the pod");
         }
         Deque<PinnedFile> way = new ArrayDeque<>();

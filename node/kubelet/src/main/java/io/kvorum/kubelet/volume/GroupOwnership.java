@@ -15,7 +15,7 @@ final class GroupOwnership {
     private static final int FILE_BITS = 0660;
     private static final int DIRECTORY_BITS = 02770;
     private static final int PERMISSION_BITS = 07777;
-    /** Each level costs an open file; deeper ones keep their owner. */
+    /** Limits the directory depth, because each level holds a file open. Deeper files keep their owner. */
     private static final int DEEPEST = 1000;
 
     private final int group;

@@ -88,7 +88,7 @@ public final class PodVolumes {
         this.clock = clock;
     }
 
-    /** Sets up every volume of a pod that has no running container, after checking that it may have them here. */
+    /** Sets up all volumes of a pod that has no running container, after checking that they are allowed on this node. */
     public void setUp(PodFields fields) {
         rejectDevices(fields.pod());
         prepare(fields, Stage.BEGINS, _ -> {});

@@ -52,7 +52,7 @@ final class ProjectedFiles {
 
     private final ClusterObjects objects;
     private final InstantSource clock;
-    /** At most one per token projection of the pods on this node; forgotten with the pod. */
+    /** At most one token per projection of the pods on this node; removed with the pod. */
     private final Map<TokenKey, ClusterObjects.Token> tokens = new ConcurrentHashMap<>();
 
     ProjectedFiles(ClusterObjects objects, InstantSource clock) {

@@ -55,7 +55,7 @@ class ApiCsiNodePublisherTest {
     }
 
     @Test
-    void provisionersFindTheDriverItsTopologyAndItsLimit() {
+    void driverTopologyAndVolumeLimitArePublished() {
         directory.add("disk.example.com", info("id-1", Map.of("example.com/rack", "r1")));
         directory.add("nfs.csi.k8s.io", info("id-2", Map.of()));
 

@@ -24,7 +24,7 @@ class ApiPodStatusSinkTest {
     private final ObjectApi api = new ObjectApi(client);
 
     @Test
-    void theNodeLeavesTheNamesOfAPodsClaimsAlone() {
+    void kubeletDoesNotChangeThePodsResourceClaimNames() {
         Pod pod = api.create(new PodBuilder()
                 .withNewMetadata()
                 .withNamespace("default")

@@ -146,7 +146,7 @@ class DraManagerTest {
     }
 
     @Test
-    void aPodWithoutItsClaimsDevicesDoesNotStart() {
+    void podDoesNotStartWithoutItsClaimedDevices() {
         Pod pod = pod("a", "left");
         assertRejected(pod, "resourceclaim \"left\" not found");
         claim("left");
@@ -171,7 +171,7 @@ class DraManagerTest {
     }
 
     @Test
-    void whatAnotherDriverDescribesBadlyKeepsNoContainerFromStarting() throws IOException {
+    void invalidDeviceSpecOfAnotherDriverBlocksNoContainer() throws IOException {
         Files.write(directory.resolve("cdi/a.json"), new byte[] {'"', (byte) 0xff, '"'});
         Files.writeString(directory.resolve("cdi/b.yaml"), "kind: [");
         Files.writeString(directory.resolve("cdi/c.yaml"), "");

@@ -58,7 +58,7 @@ class KubeletFilesTest {
     }
 
     @Test
-    void aWrongValueIsReportedWithTheFileThatHasIt() throws IOException {
+    void invalidValueIsReportedWithItsFile() throws IOException {
         Path file = write("10-shop.conf", "maxPods: many\ncontainerLogMaxFiles: few\n");
 
         assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of(), directory)))

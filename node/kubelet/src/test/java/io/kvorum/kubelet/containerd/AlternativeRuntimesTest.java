@@ -44,7 +44,7 @@ class AlternativeRuntimesTest {
     }
 
     @Test
-    void aDefaultRuntimeHasToBeThere() {
+    void defaultRuntimeMustExist() {
         String configuration =
                 ContainerdFixture.settings(Path.of("/data"), ContainerDefaults.USUAL, ContainerdFixture.HOST)
                                 .toToml()

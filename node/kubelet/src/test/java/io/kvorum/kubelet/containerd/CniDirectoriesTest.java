@@ -14,7 +14,7 @@ class CniDirectoriesTest {
     private Path directory;
 
     @Test
-    void anInstalledNetworkFindsTheBasicPluginsAndKeepsItsOwn() throws IOException {
+    void installedCniGetsTheBasicPluginsAndKeepsItsOwn() throws IOException {
         Path debian = Files.createDirectory(directory.resolve("debian"));
         for (String name : List.of("loopback", "bridge", "host-local", "portmap", "dhcp")) {
             Files.writeString(debian.resolve(name), "Debian's");

@@ -38,7 +38,7 @@ class CniStateCleanupTest {
     }
 
     @Test
-    void addressesAreFreedAndWhichWasGivenLastIsKept() throws IOException {
+    void addressesAreReleasedAndTheLastReservedIpIsKept() throws IOException {
         Files.writeString(addresses.resolve("10.42.0.7"), "");
         Files.writeString(addresses.resolve("10.42.0.8"), "2d1f\r\neth0");
         Files.writeString(addresses.resolve("last_reserved_ip.0"), "10.42.0.8");

@@ -13,7 +13,7 @@ class ContainerdSettingsTest {
     }
 
     @Test
-    void theRuntimeKeepsItsThingsWhereK3sDoes() {
+    void containerdUsesTheK3sPaths() {
         String toml = toml(ContainerDefaults.USUAL, ContainerdFixture.HOST);
 
         assertThat(toml)
@@ -35,7 +35,7 @@ class ContainerdSettingsTest {
     }
 
     @Test
-    void theOperatorChoosesTheUsualRuntimeAndHowImagesAreLaidOnTheDisk() {
+    void defaultRuntimeAndSnapshotterAreConfigurable() {
         assertThat(toml(new ContainerDefaults("nvidia", "native"), ContainerdFixture.HOST))
                 .contains("default_runtime_name = \"nvidia\"")
                 .contains("snapshotter = \"native\"");

@@ -26,7 +26,7 @@ class ContainerdTemplateTest {
     }
 
     @Test
-    void aTemplateMayAddToWhatIsThereAnyway() throws IOException {
+    void templateCanExtendTheBaseConfiguration() throws IOException {
         assertThat(rendered("{{- /* ours */ -}}\n{{ template \"base\" . }}\n[debug]\n  level = \"info\"\n"))
                 .isEqualTo("\n" + BASE + "\n[debug]\n  level = \"info\"\n");
     }
@@ -60,7 +60,7 @@ class ContainerdTemplateTest {
     }
 
     @Test
-    void whatIsNotUnderstoodOrForAnotherVersionChangesNothing() throws IOException {
+    void unsupportedOrOtherVersionTemplateIsIgnored() throws IOException {
         assertThat(rendered("{{ template \"base\" . }}\n{{ if .IsRunningInUserNS }}x{{ end }}\n"))
                 .isEqualTo(BASE);
         Files.delete(directory.resolve("config.toml.tmpl"));

@@ -288,7 +288,7 @@ class CsiMounterTest {
     }
 
     @Test
-    void aVolumeWithoutAClaimIsPublishedAlone() throws IOException {
+    void inlineVolumeIsPublishedWithoutStaging() throws IOException {
         Path place = volumes.mountInline(pod("a"), INLINE).path();
 
         assertThat(place).isEqualTo(paths.pod("a").resolve("volumes/kubernetes.io~csi/scratch/mount"));
@@ -333,7 +333,7 @@ class CsiMounterTest {
     }
 
     @Test
-    void aVolumeThatGrewGrowsUnderTheRunningPod() throws IOException {
+    void volumeIsExpandedWhileThePodRuns() throws IOException {
         volumes.mount(pod("a"), claimed(volume()), false);
         assertThat(driver.calls).doesNotContain("NodeExpandVolume vol-1");
 

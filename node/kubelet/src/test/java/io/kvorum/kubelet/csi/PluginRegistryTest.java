@@ -191,7 +191,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aFileThatIsNoSocketIsLeftAlone() throws Exception {
+    void nonSocketFileIsIgnored() throws Exception {
         Files.createFile(folder.resolve("plugins_registry/notes.txt"));
 
         registry.look();

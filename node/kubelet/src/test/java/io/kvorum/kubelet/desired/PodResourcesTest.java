@@ -18,7 +18,7 @@ class PodResourcesTest {
             new ContainerBuilder().withName("b").build();
 
     @Test
-    void aPodIsBoundedOnlyIfEveryContainerIs() {
+    void podHasALimitOnlyIfEveryContainerHasOne() {
         assertThat(total(container("100m", "200m", "64Mi"), container("100m", "300m", "64Mi")))
                 .isEqualTo(new ResourceAmounts(200, 500, 128 * MI, 128 * MI));
         assertThat(total(container("100m", "200m", "64Mi"), UNLIMITED))
@@ -26,7 +26,7 @@ class PodResourcesTest {
     }
 
     @Test
-    void theLimitsOfThePodAsAWholeHoldForItsCgroupAndForContainersWithoutOwnOnes() {
+    void podLevelLimitsApplyToThePodCgroupAndContainersWithoutLimits() {
         Pod pod = pod(container("100m", "200m", "64Mi"), UNLIMITED);
         pod.getSpec().setResources(resources("500m", "1", "256Mi"));
         PodResources resources = new PodResources(pod);
@@ -42,7 +42,7 @@ class PodResourcesTest {
     }
 
     @Test
-    void containersShareTheProtectionOfWhatThePodRequestedBeyondThem() {
+    void containersShareTheOomProtectionOfExtraPodLevelRequests() {
         Pod pod = pod(container("100m", "200m", "64Mi"), UNLIMITED);
         pod.getSpec().setResources(resources("500m", "1", "256Mi"));
         PodResources resources = new PodResources(pod);
@@ -53,7 +53,7 @@ class PodResourcesTest {
     }
 
     @Test
-    void theOverheadOfTheRuntimeIsOnTopOfWhatThePodMayUse() {
+    void runtimeOverheadIsAddedToThePodLimits() {
         Pod pod = pod(container("100m", "200m", "64Mi"));
         pod.getSpec().setOverhead(Map.of("cpu", new Quantity("50m"), "memory", new Quantity("32Mi")));
         assertThat(new PodResources(pod).total()).isEqualTo(new ResourceAmounts(150, 250, 96 * MI, 96 * MI));

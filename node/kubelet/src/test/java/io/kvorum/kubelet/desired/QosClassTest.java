@@ -16,7 +16,7 @@ class QosClassTest {
             .build();
 
     @Test
-    void podsThatTheNodeCannotDoWithoutAreKilledLast() {
+    void nodeCriticalPodsAreKilledLast() {
         Pod critical = new PodBuilder(PLAIN)
                 .editSpec()
                 .withPriorityClassName("system-node-critical")

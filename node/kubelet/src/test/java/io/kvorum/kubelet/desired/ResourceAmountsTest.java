@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ResourceAmountsTest {
     @Test
-    void equalRequestsAndLimitsAreGuaranteedAndNothingAtAllIsBestEffort() {
+    void equalRequestsAndLimitsAreGuaranteedAndNoResourcesIsBestEffort() {
         assertThat(QosClass.of(pod(container("200m", "200m", "64Mi")))).isEqualTo(QosClass.GUARANTEED);
         assertThat(QosClass.of(pod(container("100m", "200m", "64Mi")))).isEqualTo(QosClass.BURSTABLE);
         assertThat(QosClass.of(pod(new ContainerBuilder().withName("b").build())))
@@ -19,7 +19,7 @@ class ResourceAmountsTest {
     }
 
     @Test
-    void aBurstableContainerIsKilledTheLaterTheMoreItRequested() {
+    void burstableContainerWithALargerRequestIsKilledLater() {
         assertThat(QosClass.BURSTABLE.oomScoreAdjustment(1L << 30, 4L << 30)).isEqualTo(750);
         assertThat(QosClass.BURSTABLE.oomScoreAdjustment(0, 4L << 30)).isEqualTo(999);
         assertThat(QosClass.GUARANTEED.oomScoreAdjustment(0, 1)).isEqualTo(-997);

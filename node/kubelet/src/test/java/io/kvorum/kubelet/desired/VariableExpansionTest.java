@@ -9,12 +9,12 @@ class VariableExpansionTest {
     private static final Map<String, String> KNOWN = Map.of("A", "1", "B", "two");
 
     @Test
-    void knownNamesAreReplacedAndUnknownOnesStay() {
+    void knownVariablesAreExpandedAndUnknownOnesAreKept() {
         assertThat(VariableExpansion.expand("x$(A)y$(B)z$(C)", KNOWN)).isEqualTo("x1ytwoz$(C)");
     }
 
     @Test
-    void twoDollarsAreOneAndKeepWhatFollows() {
+    void doubleDollarEscapesAReference() {
         assertThat(VariableExpansion.expand("$$(A) $ $", KNOWN)).isEqualTo("$(A) $ $");
     }
 

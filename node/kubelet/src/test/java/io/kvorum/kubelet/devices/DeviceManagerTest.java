@@ -69,7 +69,7 @@ class DeviceManagerTest {
     }
 
     @Test
-    void aPluginThatRegistersAgainIsListenedToOnce() throws InterruptedException {
+    void reregisteredPluginIsWatchedOnlyOnce() throws InterruptedException {
         try (FakeDevicePlugin plugin = registered(Map.of("door", "Healthy"))) {
             awaitCount(1, 1);
 
@@ -221,7 +221,7 @@ class DeviceManagerTest {
     }
 
     @Test
-    void containersThatRunOneAfterTheOtherUseTheSameDevice() {
+    void sequentialContainersReuseTheSameDevice() {
         try (var _ = registered(Map.of("door", "Healthy"))) {
             awaitCount(1, 1);
             Pod pod = new PodBuilder(pod("a", camera("web", 1)))

@@ -59,7 +59,7 @@ class EphemeralStorageLimitsTest {
     }
 
     @Test
-    void aPodMayNotHaveMoreThanItsContainersTogether() {
+    void podUsageMayNotExceedTheSumOfItsContainerLimits() {
         Pod pod = limited(volume().withNewEmptyDir().endEmptyDir().build(), "10Mi");
         volumeHolds(pod, 6 * MIB);
 

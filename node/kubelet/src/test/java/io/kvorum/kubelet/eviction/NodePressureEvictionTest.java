@@ -65,7 +65,7 @@ class NodePressureEvictionTest {
     }
 
     @Test
-    void criticalPodsAndThoseThatAreOverAreSpared() {
+    void criticalAndTerminatedPodsAreNotEvicted() {
         pod("critical", 2_000_000_000, 0, 900);
         pod("over", 0, 0, 900);
         pods.set(1, ended(pods.get(1)));
@@ -113,7 +113,7 @@ class NodePressureEvictionTest {
     }
 
     @Test
-    void aFullDiskIsRelievedOfImagesAndOnlyThenOfPods() {
+    void diskPressureRemovesImagesBeforeEvictingPods() {
         pod("a", 0, 0, 300);
         pressure = shortOf(EvictionSignal.IMAGE_DISK, Optional.empty());
         Pressure full = pressure;
@@ -129,7 +129,7 @@ class NodePressureEvictionTest {
     }
 
     @Test
-    void aPodThatHoldsNothingOnAFullDiskStays() {
+    void podThatUsesNoSpaceOnTheFullDiskIsNotEvicted() {
         pod("a", 0, 0, 0);
         pressure = shortOf(EvictionSignal.NODE_DISK, Optional.empty());
         relief.step(START);

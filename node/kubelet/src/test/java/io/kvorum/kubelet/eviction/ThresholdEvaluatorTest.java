@@ -20,7 +20,7 @@ class ThresholdEvaluatorTest {
     private static final Duration TRANSITION = Duration.ofMinutes(5);
 
     @Test
-    void aHardThresholdIsDueAtOnce() {
+    void hardThresholdTriggersImmediately() {
         ThresholdEvaluator history = history(Threshold.hard(EvictionSignal.MEMORY, ThresholdValue.of(100)));
 
         assertThat(history.judge(memory(100), START)).isEqualTo(Pressure.NONE);
@@ -44,7 +44,7 @@ class ThresholdEvaluatorTest {
     }
 
     @Test
-    void aSoftThresholdIsDueWhenItsGraceHasPassedWithoutABreak() {
+    void softThresholdTriggersAfterAnUninterruptedGracePeriod() {
         ThresholdEvaluator history = history(new Threshold(
                 EvictionSignal.MEMORY,
                 ThresholdValue.percent(50),
@@ -58,7 +58,7 @@ class ThresholdEvaluatorTest {
     }
 
     @Test
-    void onceShortSoMuchMoreMustBeFreeAgainAsIsToBeReclaimed() {
+    void pressureEndsOnlyAfterTheMinimumReclaimIsFreed() {
         ThresholdEvaluator history = history(Threshold.hard(EvictionSignal.IMAGE_DISK, ThresholdValue.percent(5))
                 .reclaiming(ThresholdValue.percent(10)));
 
@@ -70,7 +70,7 @@ class ThresholdEvaluatorTest {
     }
 
     @Test
-    void memoryIsMoreUrgentThanDisk() {
+    void memoryPressureTakesPriorityOverDiskPressure() {
         ThresholdEvaluator history = history(
                 Threshold.hard(EvictionSignal.IMAGE_DISK, ThresholdValue.percent(5)),
                 Threshold.hard(EvictionSignal.MEMORY, ThresholdValue.of(100)));

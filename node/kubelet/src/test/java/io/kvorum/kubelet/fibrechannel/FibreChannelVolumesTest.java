@@ -114,7 +114,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void aDiskIsFoundByItsIdentifierAlsoWhenMultipathdHasIt() throws IOException {
+    void diskIsFoundByItsIdentifierEvenUnderMultipathd() throws IOException {
         link("by-id/dm-uuid-mpath-" + WWID, "dm-0");
 
         assertThat(volumes().device("a", byIdentifier())).isEqualTo(Path.of("/dev/dm-0"));
@@ -158,7 +158,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void aDiskThatIsNotThereIsLookedForByTheScsiHosts() throws Exception {
+    void missingDiskTriggersAScsiHostRescan() throws Exception {
         FibreChannelVolumes volumes = volumes(Duration.ofMinutes(1));
         FutureTask<Path> mounted = new FutureTask<>(() -> volumes.mount("a", "orders", byIdentifier()));
         Thread.ofPlatform().daemon().start(mounted);
@@ -172,7 +172,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void aDiskThatNoHostShowsIsNamedInTheFailure() {
+    void errorNamesTheDiskThatNoScsiHostFinds() {
         assertThatThrownBy(() -> volumes().mount("a", "orders", byPort()))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("disk fc-0x%s-lun-1 was not found".formatted(PORT));

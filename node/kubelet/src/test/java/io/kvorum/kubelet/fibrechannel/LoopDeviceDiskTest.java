@@ -115,7 +115,7 @@ class LoopDeviceDiskTest {
 
     /** The second device simulates another node's. */
     @Test
-    void aDiskThatWasBlankWhenThisNodeReadItIsNotFormattedOnceAnotherNodeHasWritten() throws IOException {
+    void formerlyBlankDiskIsNotFormattedAfterAnotherNodeWritesToIt() throws IOException {
         FibreChannelDisk disk = disk("ext4");
         Path file = file(DISK_BYTES);
         Path own = attach(file);
@@ -136,7 +136,7 @@ class LoopDeviceDiskTest {
     }
 
     @Test
-    void whatAPodWritesToABlankDiskTheNextOneFinds() throws IOException {
+    void dataWrittenToABlankDiskIsVisibleToTheNextPod() throws IOException {
         FibreChannelDisk disk = disk("ext4");
         Path file = file(DISK_BYTES);
         Path first = attach(file);

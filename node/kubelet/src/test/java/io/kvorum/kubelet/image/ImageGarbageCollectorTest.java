@@ -63,7 +63,7 @@ class ImageGarbageCollectorTest {
     }
 
     @Test
-    void aFullDiskIsClearedOfTheLongestUnusedDownToTheLowerThreshold() {
+    void leastRecentlyUsedImagesAreRemovedDownToTheLowThreshold() {
         disk.hold("a", "b", "c", "d");
         disk.used.add("a");
         cleaner.step();
@@ -75,7 +75,7 @@ class ImageGarbageCollectorTest {
     }
 
     @Test
-    void whatWasImportedOrIsInUseStaysEvenInNeed() {
+    void importedAndInUseImagesAreKeptEvenUnderDiskPressure() {
         disk.hold("used", "unused");
         disk.images.add(new StoredImages.StoredImage("imported", List.of("busybox:1"), false));
         disk.used.add("used");
@@ -86,7 +86,7 @@ class ImageGarbageCollectorTest {
     }
 
     @Test
-    void aFreshImageStaysForAPodMayBeAboutToUseIt() {
+    void recentImageIsKeptBecauseAPodMayNeedIt() {
         disk.hold("old");
         cleaner.removeAllUnused();
         disk.hold("fresh");

@@ -17,13 +17,13 @@ class ImageNameTest {
                 "quay.io/x/y@sha256:250d68b10e8ae360f95b0eb99b1b0ed426b49baa59fe4137ad12357761aa1512",
                 "[::1]:5000/x:1"
             })
-    void aNameOfTheGrammarIsValid(String name) {
+    void nameThatMatchesTheGrammarIsValid(String name) {
         assertThat(ImageName.isValid(name)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "UPPER/:x", "UPPER", "a//b", "a:", "a:b:c", "a@sha256:12", "-a", "a b"})
-    void anythingElseIsNot(String name) {
+    void nameThatViolatesTheGrammarIsInvalid(String name) {
         assertThat(ImageName.isValid(name)).isFalse();
     }
 }

@@ -36,7 +36,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void aNewImageIsWrittenToTheDiskOnce() {
+    void newImageIsSyncedToDiskOnce() {
         images.add("sha256:1");
         sync.step();
         sync.step();
@@ -53,7 +53,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void anImageThatWasNotWrittenIsUnsureAfterAPowerCut() {
+    void unsyncedImageIsSuspectAfterAPowerLoss() {
         images.add("sha256:1");
         sync.step();
         images.add("sha256:2");
@@ -68,7 +68,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void theFirstImagesOfANodeAreUnsureToo() {
+    void firstImagesOfANodeAreAlsoSuspect() {
         sync.begin();
         images.add("sha256:1");
 
@@ -76,7 +76,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void withoutAListNoImageIsDoubted() throws IOException {
+    void noImageIsSuspectWithoutAList() throws IOException {
         images.add("sha256:1");
         assertThat(sync.unsure()).isEmpty();
 

@@ -41,7 +41,7 @@ class PullCredentialsTest {
     }
 
     @Test
-    void everyCredentialThatMayFitIsTriedTheClosestFirst() {
+    void allMatchingCredentialsAreTriedMostSpecificFirst() {
         Map<String, Secret> secrets = Map.of(
                 "one", secret("{'auths':{'reg.local':{'username':'all'},'reg.local/b':{'username':'b'}}}"),
                 "two",

@@ -144,7 +144,7 @@ class IscsiVolumesTest {
 
     /** Another node may mount it as soon as this one has released it. */
     @Test
-    void aDiskIsWrittenAlsoWhenItsTargetHasAnotherThatAPodNeeds() throws IOException {
+    void diskIsFlushedEvenIfAnotherDiskOfItsTargetIsInUse() throws IOException {
         mount(source().build(), "a");
         Files.createDirectories(directory.resolve("class/iscsi_session/session1/device/target0/0:0:0:2/block/sdy"));
         unmounted = List.of("sdx");
@@ -158,7 +158,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void aPodThatHadAnotherTargetDoesNotWaitForIt() throws IOException {
+    void releasingATargetDoesNotWaitForAnotherTargetsDisk() throws IOException {
         mount(source().build(), "a");
         isMounted = false;
         isHeld = true;
@@ -214,7 +214,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void theLongCheckOfADiskHoldsNoOtherDiskUpAndKeepsItsTarget() throws Exception {
+    void slowDiskCheckBlocksNoOtherDiskAndKeepsItsTargetLoggedIn() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CompletableFuture<Void> end = new CompletableFuture<>();
         check = device -> {
@@ -285,7 +285,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void oneOfSeveralPortalsIsEnough() throws IOException {
+    void oneReachablePortalIsSufficient() throws IOException {
         mount(
                 source().withTargetPortal("192.0.2.66")
                         .withPortals("192.0.2.7:3261")

@@ -160,7 +160,7 @@ class KubeletLabTest {
     }
 
     @Test
-    void aKilledAgentFindsItsContainersAgain() throws Exception {
+    void killedKubeletRecoversItsContainers() throws Exception {
         create("stay", "sleep 3600");
         ContainerStatus before =
                 awaitReady("stay").getStatus().getContainerStatuses().getFirst();
@@ -192,7 +192,7 @@ class KubeletLabTest {
     }
 
     @Test
-    void anUnreachableImageIsReportedAndNotForever() throws Exception {
+    void unreachableImageIsReportedOnlyTemporarily() throws Exception {
         client.resource(new PodBuilder(pod("missing", "true"))
                         .editSpec()
                         .editFirstContainer()
@@ -207,7 +207,7 @@ class KubeletLabTest {
     }
 
     @Test
-    void aPodKeepsItsFilesInAVolumeOfAStorageDriver() throws Exception {
+    void podStoresItsFilesInACsiVolume() throws Exception {
         host.start("driver", FakeCsiDriver.class, "/var/lib/kubelet", "/var/lib/rancher/folders");
         await(
                 "driver",
@@ -262,7 +262,7 @@ class KubeletLabTest {
     }
 
     @Test
-    void aPodGetsTheDevicesOfItsClaimAndGivesThemBack() throws Exception {
+    void podGetsAndReleasesItsClaimedDevices() throws Exception {
         host.start("card-driver", FakeDraDriver.class, "/var/lib/kubelet", "/var/run/cdi");
         Pod pod = new PodBuilder(pod("player", "test $CARD = left && test -c /dev/card && exec sleep 3600"))
                 .editSpec()
@@ -350,7 +350,7 @@ class KubeletLabTest {
     }
 
     @Test
-    void aContainerGetsAWholeDisk() throws Exception {
+    void containerGetsARawBlockDevice() throws Exception {
         String disk = host.on("sh", "-c", "ls -d /dev/loop[0-9]* /dev/[sv]da 2>/dev/null | head -n 1")
                 .strip();
         assumeTrue(!disk.isEmpty(), "this machine has no block device");

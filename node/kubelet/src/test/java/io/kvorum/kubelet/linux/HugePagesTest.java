@@ -24,7 +24,7 @@ class HugePagesTest {
     }
 
     @Test
-    void amountsAreWrittenAsKubernetesDoes() {
+    void quantitiesUseTheKubernetesFormat() {
         assertThat(HugePages.text(1 << 20)).isEqualTo("1Gi");
         assertThat(HugePages.text(3 * 2048)).isEqualTo("6Mi");
         assertThat(HugePages.text(64)).isEqualTo("64Ki");

@@ -13,7 +13,7 @@ class LinuxMountsTest {
     Path directory;
 
     @Test
-    void aMountIsFoundThroughALinkAboveIt() throws IOException {
+    void mountIsFoundThroughASymlinkedParent() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("/"));
 
         assertThat(new LinuxMounts().isMounted(link.resolve("proc"))).isTrue();

@@ -31,7 +31,7 @@ class PinnedFileTest {
     }
 
     @Test
-    void aLinkIsHeldItselfAndNotWhatItNames() throws IOException {
+    void symlinkIsPinnedInsteadOfItsTarget() throws IOException {
         Files.createSymbolicLink(directory.resolve("link"), directory);
 
         try (PinnedFile top = PinnedFile.of(directory);
@@ -43,7 +43,7 @@ class PinnedFileTest {
     }
 
     @Test
-    void aNameMayHaveAnyLetters() throws IOException {
+    void nameMayContainAnyCharacters() throws IOException {
         Path name = Path.of(URI.create(directory.toUri() + "K%C3%A4se%20+%20100%25"));
         Files.createDirectory(name);
 
@@ -54,7 +54,7 @@ class PinnedFileTest {
     }
 
     @Test
-    void whatIsNotThereCannotBeHeld() throws IOException {
+    void missingFileCannotBePinned() throws IOException {
         try (PinnedFile top = PinnedFile.of(directory)) {
             assertThatThrownBy(() -> top.child(Path.of("none"))).isInstanceOf(NoSuchFileException.class);
         }

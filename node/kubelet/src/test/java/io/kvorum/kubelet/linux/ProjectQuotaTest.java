@@ -112,7 +112,7 @@ class ProjectQuotaTest {
     }
 
     @Test
-    void whereTheFileSystemKeepsNoLimitsNothingIsPromised() throws IOException {
+    void quotaIsNotEnforcedWithoutFileSystemSupport() throws IOException {
         Path volume = Files.createDirectory(directory.resolve("pvc-1"));
 
         assertThat(ProjectQuota.limit(volume, MEGABYTE)).isFalse();

@@ -25,7 +25,7 @@ class StaticPodTest {
             .build();
 
     @Test
-    void aManifestIsKnownAgainUntilItsTextChanges() {
+    void manifestKeepsItsIdentityUntilItsContentChanges() {
         Pod first = StaticPod.of(WRITTEN, "web.yaml", "v1", "n1", NOW);
         Pod later = StaticPod.of(WRITTEN, "web.yaml", "v1", "n1", NOW.plusSeconds(60));
         Pod changed = StaticPod.of(WRITTEN, "web.yaml", "v2", "n1", NOW);

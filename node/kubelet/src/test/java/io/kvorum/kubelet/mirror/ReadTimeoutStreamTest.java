@@ -24,7 +24,7 @@ class ReadTimeoutStreamTest {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     @Test
-    void aBodyBreaksOffWhenItsSenderFallsSilent() throws Exception {
+    void readTimesOutWhenTheSenderStalls() throws Exception {
         try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var client = HttpClient.newHttpClient()) {
             Thread.ofVirtual().start(() -> answerByHalf(listener));

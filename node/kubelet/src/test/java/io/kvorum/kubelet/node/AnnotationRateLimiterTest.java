@@ -28,7 +28,7 @@ class AnnotationRateLimiterTest {
     }
 
     @Test
-    void socketsAreLookedAtEveryTenSecondsAndWhenTheClockWasSetBack() {
+    void socketsAreCheckedEveryTenSecondsAndAfterTheClockIsSetBack() {
         AnnotationRateLimiter changes = new AnnotationRateLimiter();
 
         assertThat(changes.isLookDue(START)).isTrue();

@@ -36,7 +36,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void aNewNodeHasNotBeenRebooted() {
+    void newNodeIsNotReportedAsRebooted() {
         events.started(status("", "False"), "new");
 
         assertThat(told).containsExactly("Normal Starting: Starting kubelet.");

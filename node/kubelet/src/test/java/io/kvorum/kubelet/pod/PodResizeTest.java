@@ -91,7 +91,7 @@ class PodResizeTest {
     }
 
     @Test
-    void whatTheWholeNodeLacksIsInfeasibleUntilLessIsWanted() {
+    void resizeBeyondNodeCapacityIsInfeasibleUntilReduced() {
         PodResize resize = begin(pod("u", "100m", "1Gi"));
         node.allCounted();
 
@@ -103,7 +103,7 @@ class PodResizeTest {
     }
 
     @Test
-    void nothingGrowsBeforeAllPodsOfTheNodeAreCounted() {
+    void resourcesAreNotIncreasedUntilAllPodsOfTheNodeAreCounted() {
         PodResize resize = begin(pod("u", "200m", "1Gi"));
 
         resize.allocate(pod("u", "300m", "1Gi"));

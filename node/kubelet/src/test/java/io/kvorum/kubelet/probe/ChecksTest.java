@@ -149,7 +149,7 @@ class ChecksTest {
     }
 
     @Test
-    void aSocketIsNoHook() throws InterruptedException {
+    void tcpSocketIsNotSupportedAsAHook() throws InterruptedException {
         LifecycleHandler hook = new LifecycleHandlerBuilder()
                 .withTcpSocket(new TCPSocketAction("", new IntOrString(80)))
                 .build();

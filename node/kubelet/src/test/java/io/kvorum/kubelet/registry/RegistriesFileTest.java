@@ -128,7 +128,7 @@ class RegistriesFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"yes", "on", "True", "'true'", "y"})
-    void theWordsThatPeopleWriteForTrueAreTrue(String word) throws IOException {
+    void commonSpellingsOfTrueAreAccepted(String word) throws IOException {
         RegistriesFile.Reading read = read("configs: {a: {tls: {insecure_skip_verify: " + word + "}}}");
         assertThat(read.registries().access().get("a").skipsVerification()).isTrue();
         assertThat(read.complaints()).isEmpty();

@@ -103,7 +103,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void allOtherRegistriesMayHaveAMirrorToo() throws IOException {
+    void wildcardRegistryCanHaveAMirror() throws IOException {
         write("""
                 mirrors:
                   "*": {endpoint: [mirror.local]}
@@ -136,7 +136,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void credentialsGoIntoTheRuntimesOwnFile() throws IOException {
+    void credentialsAreWrittenToTheContainerdConfig() throws IOException {
         write("""
                 configs:
                   registry.local:
@@ -153,7 +153,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void aRegistryThatIsNamedNoMoreIsForgottenAndOthersFilesStay() throws IOException {
+    void removedRegistryIsCleanedUpAndUnmanagedFilesAreKept() throws IOException {
         write("mirrors: {a.local: {endpoint: [m.local]}}");
         RegistryHosts.of(file).writeInto(hosts);
         Path own = Files.createDirectories(hosts.resolve("own.local")).resolve("hosts.toml");
@@ -197,7 +197,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void passwordsAreTheTextThatWasTyped() throws IOException {
+    void passwordsAreKeptVerbatim() throws IOException {
         write("""
                 configs:
                   a.local: {auth: {username: 007, password: 12e4567}}

@@ -56,7 +56,7 @@ class KubeletAuthTest {
     }
 
     @Test
-    void aTokenOpensWhatItsHolderHasARightTo() {
+    void tokenGrantsAccessAccordingToItsUsersPermissions() {
         assertThat(byToken("good", METRICS)).isEqualTo(Verdict.WELCOME);
         assertThat(byToken("good", RequiredPermission.of("GET", "/pods"))).isEqualTo(Verdict.FORBIDDEN);
         assertThat(byToken("bad", METRICS)).isEqualTo(Verdict.UNKNOWN);
@@ -64,7 +64,7 @@ class KubeletAuthTest {
     }
 
     @Test
-    void anotherUsersCertificateOpensWhatHeHasARightTo() {
+    void otherUsersCertificateGrantsAccessAccordingToTheirPermissions() {
         assertThat(byCertificate("CN=ops")).isEqualTo(Verdict.WELCOME);
         assertThat(cluster.asked).containsExactly("ops get metrics");
     }
@@ -100,7 +100,7 @@ class KubeletAuthTest {
         "GET, /exec/default/web/web, create, proxy",
         "GET, /, get, proxy",
     })
-    void eachPathNeedsTheRightThatUpstreamHasForIt(String method, String path, String verb, String subresources) {
+    void eachPathRequiresTheSamePermissionAsUpstream(String method, String path, String verb, String subresources) {
         assertThat(RequiredPermission.of(method, path))
                 .isEqualTo(new RequiredPermission(verb, List.of(subresources.split(" "))));
     }

@@ -55,7 +55,7 @@ class LogStreamTest {
     }
 
     @Test
-    void theLimitCutsWithinALine() throws IOException {
+    void byteLimitTruncatesWithinALine() throws IOException {
         assertThat(read("limitBytes=6")).isEqualTo("one\ntw");
     }
 

@@ -67,7 +67,7 @@ class AtomicWriterTest {
     }
 
     @Test
-    void aFileThatWasReplacedIsBackAfterTheNextChange() throws IOException {
+    void replacedFileIsRestoredByTheNextUpdate() throws IOException {
         point("a", foreign.resolve("a"));
 
         write(Map.of("a", "2"), NOW.plusSeconds(30));

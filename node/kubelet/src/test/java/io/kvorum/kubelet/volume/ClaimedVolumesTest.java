@@ -259,7 +259,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aVolumeReservedByTheClaimsNameAloneIsMounted() throws IOException {
+    void volumeReservedOnlyByClaimNameIsMounted() throws IOException {
         Files.createDirectory(data);
         bind(local().editSpec()
                 .withNewClaimRef()

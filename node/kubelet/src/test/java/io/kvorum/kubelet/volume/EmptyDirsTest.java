@@ -55,22 +55,22 @@ class EmptyDirsTest {
     }
 
     @Test
-    void inMemoryItIsNoLargerThanThePodsMemory() {
+    void memoryVolumeIsCappedAtThePodMemoryLimit() {
         assertThat(size(limited(inMemory("1Gi")))).isEqualTo(64 * MIB);
     }
 
     @Test
-    void inMemoryWithoutASizeItIsAsLargeAsThePodsMemory() {
+    void memoryVolumeSizeDefaultsToThePodMemoryLimit() {
         assertThat(size(limited(inMemory("")))).isEqualTo(64 * MIB);
     }
 
     @Test
-    void inMemoryItIsNoLargerThanItsOwnLimit() {
+    void memoryVolumeIsCappedAtItsSizeLimit() {
         assertThat(size(limited(inMemory("16Mi")))).isEqualTo(16 * MIB);
     }
 
     @Test
-    void inMemoryWithoutAnyLimitItIsAsLargeAsTheNodesMemory() {
+    void memoryVolumeWithoutLimitsDefaultsToTheNodeMemory() {
         assertThat(size(pod(inMemory("")).build())).isEqualTo(VolumeFixture.NODE_BYTES);
     }
 
@@ -104,7 +104,7 @@ class EmptyDirsTest {
     }
 
     @Test
-    void theMediumMayNameTheSizeOfItsPages() {
+    void mediumCanSpecifyTheHugePageSize() {
         assertThat(node.mounts.shares.get(node.begin(onMedium("HugePages-2Mi")).path()))
                 .isEqualTo("hugetlbfs hugepages [pagesize=2M, mode=777]");
     }

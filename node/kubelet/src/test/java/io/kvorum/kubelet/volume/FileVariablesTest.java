@@ -66,7 +66,7 @@ class FileVariablesTest {
     }
 
     @Test
-    void aLineOfAnotherFormIsNamedWithoutItsText() throws IOException {
+    void malformedLineIsReportedWithoutItsContent() throws IOException {
         for (String line : new String[] {"A=secret", "A=\"secret\"", "A='secret''er'", "A='secret'$B", "A='secret"}) {
             Files.writeString(directory.resolve("env"), "B='1'\n" + line + "\n");
 

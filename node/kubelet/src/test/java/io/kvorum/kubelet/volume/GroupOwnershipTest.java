@@ -17,7 +17,7 @@ class GroupOwnershipTest {
     }
 
     @Test
-    void theGroupMayWriteAllOfAVolumeAndNothingThatALinkNames() throws IOException {
+    void groupCanWriteTheWholeVolumeButNoSymlinkTargets() throws IOException {
         Path foreign = Files.writeString(directory.resolve("foreign"), "precious");
         Files.setAttribute(foreign, "unix:mode", 0600);
         Path volume = Files.createDirectory(directory.resolve("volume"));

@@ -19,7 +19,7 @@ class LocalPathDirectoriesTest {
     private Path directory;
 
     @Test
-    void aVolumeIsOpenToWhateverUserAContainerRunsAsAndKeepsItsData() throws IOException {
+    void volumeIsAccessibleToAnyContainerUserAndKeepsItsData() throws IOException {
         String storage = directory.resolve("storage").toString();
         LocalPathDirectories.make(LocalPathDirectory.of(storage, NAME), 0);
         Path volume = directory.resolve("storage").resolve(NAME);

@@ -53,14 +53,14 @@ class PodVolumesTest {
     }
 
     @Test
-    void configMapsAreNoSecrets() {
+    void configMapsAreNotTreatedAsSecrets() {
         node.begin(CONFIG_MAP);
 
         assertThat(node.mounts.tmpfs).isEmpty();
     }
 
     @Test
-    void secretsThatAnEarlierVersionWroteToTheDiskStayFreshForRunningContainers() throws IOException {
+    void onDiskSecretsOfAnEarlierVersionAreStillUpdatedForRunningContainers() throws IOException {
         Path place = plainFilesOfBefore();
         node.objects.secrets.put(
                 "keys", new SecretBuilder().addToData("a", "Mg==").build());
@@ -172,7 +172,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void nothingIsDeletedBelowWhatIsStillMounted() {
+    void nothingIsDeletedUnderAnActiveMount() {
         Path place = node.begin(SECRET).path();
         node.mounts.stuck = true;
 

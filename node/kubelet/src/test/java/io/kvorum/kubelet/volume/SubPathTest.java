@@ -75,7 +75,7 @@ class SubPathTest {
     }
 
     @Test
-    void whatWasFoundIsMountedThoughItsNameIsTurnedElsewhere() throws IOException {
+    void resolvedPathIsMountedEvenIfItsNameIsRedirected() throws IOException {
         try (SubPath found = SubPath.find(volume, "data")) {
             Files.move(volume.resolve("data"), volume.resolve("moved"));
             Files.createSymbolicLink(volume.resolve("data"), directory.resolve("foreign"));

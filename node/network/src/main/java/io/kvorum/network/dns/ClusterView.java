@@ -11,13 +11,13 @@ interface ClusterView {
 
     List<EndpointSlice> slices(String namespace, String service);
 
-    /** The Service with this cluster address. */
+    /** Returns the Service with this cluster IP. */
     Optional<Service> serviceAt(String address);
 
     List<EndpointSlice> slicesWith(String address);
 
     boolean hasNamespace(String name);
 
-    /** The internal addresses of a node. */
+    /** Returns the internal addresses of a node. */
     List<String> nodeAddresses(String name);
 }

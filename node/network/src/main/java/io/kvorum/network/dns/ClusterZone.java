@@ -65,7 +65,7 @@ final class ClusterZone {
         }
     }
 
-    /** The labels below the domain, from the right, in lower case. */
+    /** Returns the labels below the cluster domain, from right to left, in lower case. */
     private List<String> path(Name name) {
         List<String> path = new ArrayList<>();
         for (int i = name.labels() - domain.labels() - 1; i >= 0; i--) {

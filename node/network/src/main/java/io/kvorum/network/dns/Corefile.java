@@ -66,7 +66,7 @@ final class Corefile {
         }
     }
 
-    /** Up to the brace that closes this block, or the end. */
+    /** Parses entries up to the block's closing brace or the end of the input. */
     private List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         while (next < tokens.size() && !tokens.get(next).is("}")) {

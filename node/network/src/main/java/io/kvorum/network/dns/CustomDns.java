@@ -18,7 +18,7 @@ record CustomDns(ServerBlock overrides, List<ServerBlock> servers, List<String> 
         problems = List.copyOf(problems);
     }
 
-    /** The block whose zone is closest to the name. */
+    /** Returns the server block whose zone is the closest match for the name. */
     ServerBlock blockOf(Name name) {
         return servers.stream()
                 .filter(server -> server.closeness(name) > 0)

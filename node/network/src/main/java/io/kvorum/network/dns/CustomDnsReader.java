@@ -17,7 +17,7 @@ import org.xbill.DNS.TextParseException;
  * {@code *.server} to its zones. {@code NodeHosts} has the format of /etc/hosts. Single use.
  */
 final class CustomDnsReader {
-    /** The key of K3s's ConfigMap {@code coredns}. */
+    /** The key in K3s's {@code coredns} ConfigMap. */
     static final String NODE_HOSTS = "NodeHosts";
 
     private static final int PORT = 53;

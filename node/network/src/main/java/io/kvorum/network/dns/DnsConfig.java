@@ -15,14 +15,14 @@ import java.util.List;
  */
 public record DnsConfig(
         String serviceAddress, InetSocketAddress listen, String domain, List<String> ownRanges, Path resolvConf) {
-    /** The address known from NodeLocal DNSCache; it never leaves the node. */
+    /** The address that NodeLocal DNSCache also uses. Traffic to it never leaves the node. */
     public static final String LOCAL_ADDRESS = "169.254.20.10";
 
     public DnsConfig {
         ownRanges = List.copyOf(ownRanges);
     }
 
-    /** Listening on {@link #LOCAL_ADDRESS}, port 53. */
+    /** Listens on {@link #LOCAL_ADDRESS}, port 53. */
     public static DnsConfig usual(String serviceAddress, String domain, List<String> ownRanges, Path resolvConf) {
         return new DnsConfig(serviceAddress, new InetSocketAddress(LOCAL_ADDRESS, 53), domain, ownRanges, resolvConf);
     }

@@ -35,7 +35,7 @@ final class Forwarder {
     private final AnswerCache cache;
     private final UpstreamExchange exchange;
     private final Semaphore space = new Semaphore(MAX_AT_ONCE);
-    /** Bounded by the lines of resolv.conf in practice, cleared when it outgrows them. */
+    /** In practice bounded by the number of servers in resolv.conf; cleared if it grows beyond that. */
     private final Map<InetSocketAddress, Instant> silentSince = new ConcurrentHashMap<>();
 
     Forwarder(

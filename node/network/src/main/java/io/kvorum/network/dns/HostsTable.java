@@ -35,9 +35,9 @@ final class HostsTable implements CustomNames {
     }
 
     /**
-     * Adds a line: an address and its names.
+     * Adds a line that consists of an address and its names.
      *
-     * @throws IllegalArgumentException when it is something else
+     * @throws IllegalArgumentException if the line has another format
      */
     void add(List<String> words) {
         InetAddress address = InetAddress.ofLiteral(words.getFirst());

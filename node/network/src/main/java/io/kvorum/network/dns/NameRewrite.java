@@ -18,8 +18,8 @@ record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
     private static final java.util.regex.Pattern GROUP = java.util.regex.Pattern.compile("\\{(\\d+)}");
 
     /**
-     * @param words what follows {@code rewrite}, such as {@code name suffix .shop.example .shop.svc.cluster.local}
-     * @throws IllegalArgumentException when it is not about names, or not complete
+     * @param words the words after {@code rewrite}, such as {@code name suffix .shop.example .shop.svc.cluster.local}
+     * @throws IllegalArgumentException if the rule is incomplete or does not rewrite names
      */
     static NameRewrite parse(List<String> words) {
         boolean goesOn = words.indexOf("continue") == 0;
@@ -49,7 +49,7 @@ record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
         return name.endsWith(".") ? name : name + ".";
     }
 
-    /** The other name; empty when the rule is not for this one. */
+    /** Returns the rewritten name, or empty if the rule does not match. */
     Optional<Name> apply(Name name) {
         Matcher found = pattern.matcher(name.toString().toLowerCase(Locale.ROOT));
         if (!found.find()) {

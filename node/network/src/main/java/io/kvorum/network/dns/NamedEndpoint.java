@@ -24,7 +24,7 @@ record NamedEndpoint(String label, String address, List<Port> ports) {
         return Optional.ofNullable(slice.getMetadata().getLabels()).map(labels -> labels.get(SERVICE_NAME));
     }
 
-    /** The ready ones, or all of them, in a stable order. */
+    /** Returns the ready endpoints, or all endpoints, in a stable order. */
     static List<NamedEndpoint> of(List<EndpointSlice> slices, boolean evenIfNotReady) {
         List<NamedEndpoint> all = new ArrayList<>();
         for (EndpointSlice slice : slices) {

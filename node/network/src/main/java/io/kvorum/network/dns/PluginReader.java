@@ -40,7 +40,7 @@ final class PluginReader {
     private final Predicate<InetAddress> ourselves;
     private final Function<List<InetSocketAddress>, Forwarder> forwarders;
 
-    /** As for {@link CustomDnsReader}. */
+    /** Takes the same parameters as {@link CustomDnsReader}. */
     PluginReader(
             SortedMap<String, String> texts,
             Predicate<InetAddress> ourselves,
@@ -140,7 +140,7 @@ final class PluginReader {
         return table;
     }
 
-    /** CoreDNS has the ConfigMap's data as files in {@code /etc/coredns/custom}. */
+    /** Returns the ConfigMap value for a path. CoreDNS sees the values as files in {@code /etc/coredns/custom}. */
     private String text(String path) {
         String text = texts.get(path.substring(path.lastIndexOf('/') + 1));
         if (text == null) {
@@ -149,7 +149,7 @@ final class PluginReader {
         return text;
     }
 
-    /** One for each zone: names in it may be relative. */
+    /** Parses the file once per zone, because its names may be relative to the zone. */
     private List<ZoneFile> zoneFiles(Corefile.Entry plugin, List<Name> usualZones) {
         List<String> words = plugin.arguments();
         if (words.isEmpty()) {

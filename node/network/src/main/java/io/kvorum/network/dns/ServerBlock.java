@@ -49,7 +49,7 @@ record ServerBlock(
                 .orElse(0);
     }
 
-    /** The name to look up instead, which may be the same. */
+    /** Returns the name to look up after rewriting, which may be unchanged. */
     Name rewritten(Name name) {
         Name current = name;
         for (NameRewrite rule : rewrites) {

@@ -25,7 +25,7 @@ final class FlannelAnnotations {
         return annotations;
     }
 
-    /** As a merge patch. */
+    /** Returns the annotations as a merge patch. */
     static String patch(SortedMap<String, String> annotations) {
         StringBuilder out = new StringBuilder("{\"metadata\":{\"annotations\":{");
         String comma = "";

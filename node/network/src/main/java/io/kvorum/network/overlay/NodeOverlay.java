@@ -45,8 +45,8 @@ public final class NodeOverlay implements AutoCloseable {
     private Thread worker = Thread.currentThread();
 
     /**
-     * @param informers may read all nodes
-     * @param api may change this node
+     * @param informers must be allowed to read all Nodes
+     * @param api must be allowed to update this Node
      */
     public NodeOverlay(Informers informers, ObjectApi api, OverlayConfig config) {
         this(config, nodeInformer(informers), api);

@@ -22,7 +22,7 @@ public record OverlayConfig(String nodeName, String nodeAddress, String clusterC
             this.headerBytes = headerBytes;
         }
 
-        /** As in flannel's annotations and K3s's {@code --flannel-backend}. */
+        /** Returns the name used in flannel's annotations and in K3s's {@code --flannel-backend}. */
         public String flannelName() {
             return flannelName;
         }

@@ -35,7 +35,7 @@ final class VxlanDevice {
         return currentHardwareAddress();
     }
 
-    /** Nothing when there is no such device. */
+    /** Lists nothing if the device does not exist. */
     private static String list() {
         return Command.of(DEADLINE, "ip", "-d", "-o", "link", "show", "dev", NAME)
                 .run()

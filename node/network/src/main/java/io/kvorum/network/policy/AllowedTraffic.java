@@ -72,7 +72,7 @@ record AllowedTraffic(Optional<Ports> ports, List<Peer> peers) {
                 : peers.stream().map(peer -> Peer.of(namespace, peer)).toList();
     }
 
-    /** Empty when the pod has no port of that name. */
+    /** Returns empty if the pod has no port with that name. */
     private static Optional<Ports> number(NetworkPolicyPort port, PolicyPod pod) {
         Optional<PortName> name = name(port);
         return name.isEmpty()

@@ -32,7 +32,7 @@ sealed interface Peer {
             @Nullable LabelSelector pods,
             Optional<NumberedPort> port)
             implements Peer {
-        /** @param labels of namespaces, by name */
+        /** @param labels the labels of each namespace, keyed by namespace name */
         boolean matches(PolicyPod pod, Map<String, Map<String, String>> labels) {
             boolean isThere = namespaces == null
                     ? pod.namespace().equals(policyNamespace)

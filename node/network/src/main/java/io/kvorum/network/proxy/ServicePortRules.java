@@ -44,7 +44,7 @@ record ServicePortRules(
         backends = List.copyOf(backends);
     }
 
-    /** The backends for callers within the cluster. */
+    /** Returns the backends for clients inside the cluster. */
     List<Backend> internalBackends() {
         return internalLocal ? localBackends() : backends;
     }
@@ -53,7 +53,7 @@ record ServicePortRules(
         return backends.stream().filter(Backend::local).toList();
     }
 
-    /** The key of the address map for this address. */
+    /** Returns the key for this address in the address map. */
     String listener(String address) {
         return address + " . " + protocol + " . " + port;
     }

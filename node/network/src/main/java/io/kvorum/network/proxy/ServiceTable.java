@@ -50,7 +50,7 @@ final class ServiceTable {
         this.answers = answers;
     }
 
-    /** The Service that the endpoints belong to. */
+    /** Returns the Service that the EndpointSlice belongs to. */
     static Optional<ObjectKey> service(EndpointSlice slice) {
         return Optional.ofNullable(slice.getMetadata().getLabels())
                 .map(labels -> labels.get(SERVICE_NAME))

@@ -37,7 +37,7 @@ record Interface(String name, int index, String hardware) {
         }
     }
 
-    /** Its {@code sockaddr_ll}, see packet(7). */
+    /** Returns the interface's {@code sockaddr_ll}; see packet(7). */
     byte[] asDestination() {
         ByteBuffer address = ByteBuffer.allocate(20).order(ByteOrder.nativeOrder());
         address.putShort(AF_PACKET).putShort((short) 0).putInt(index);

@@ -68,7 +68,7 @@ final class InterfaceAddresses implements AutoCloseable {
         attribute(message, IFA_LOCAL, raw);
         attribute(message, IFA_ADDRESS, raw);
         if (lifetimeSeconds > 0) {
-            // an IPv6 address that is not preferred is no source of this node's own connections
+            // a deprecated IPv6 address is not chosen as the source of this node's outgoing connections
             ByteBuffer lifetimes = ByteBuffer.allocate(16).order(ByteOrder.nativeOrder());
             lifetimes.putInt(isIpv4 ? lifetimeSeconds : 0).putInt(lifetimeSeconds);
             attribute(message, IFA_CACHEINFO, lifetimes.array());

@@ -22,7 +22,7 @@ final class NeighbourFrames {
 
     private NeighbourFrames() {}
 
-    /** @param hardware address of the interface that has the address now */
+    /** @param hardware the MAC address of the interface that now holds the IP address */
     static List<byte[]> of(InetAddress address, byte[] hardware) {
         // Some neighbours accept only requests (RFC 5227), and some only replies.
         return address.getAddress().length == 4
@@ -30,7 +30,7 @@ final class NeighbourFrames {
                 : List.of(advertisement(address, hardware));
     }
 
-    /** Gratuitous: sender and target are the same. */
+    /** Builds a gratuitous ARP frame, in which the sender and target addresses are the same. */
     private static byte[] arp(short operation, InetAddress address, byte[] hardware) {
         ByteBuffer frame = ByteBuffer.allocate(42);
         frame.put(EVERYBODY).put(hardware).putShort(ARP);
@@ -41,7 +41,7 @@ final class NeighbourFrames {
         return frame.array();
     }
 
-    /** Unsolicited (RFC 4861, 7.2.6). */
+    /** Builds an unsolicited neighbour advertisement (RFC 4861, 7.2.6). */
     private static byte[] advertisement(InetAddress address, byte[] hardware) {
         ByteBuffer body = ByteBuffer.allocate(32);
         body.put(NEIGHBOUR_ADVERTISEMENT).put((byte) 0).putShort((short) 0).putInt(OVERRIDE);
@@ -57,7 +57,7 @@ final class NeighbourFrames {
         return frame.array();
     }
 
-    /** Over the body and what RFC 8200, 8.1 puts before it: source, destination, length and protocol. */
+    /** Computes the checksum over the body and the pseudo-header (RFC 8200, 8.1): source, destination, length and protocol. */
     private static short checksum(InetAddress source, byte[] body) {
         ByteBuffer all = ByteBuffer.allocate(40 + body.length);
         all.put(source.getAddress())

@@ -78,7 +78,7 @@ public final class VirtualAddresses implements AutoCloseable {
         }
     }
 
-    /** @return whether there are any */
+    /** @return whether this node should hold any addresses */
     private boolean renew() {
         Collection<InetAddress> now = due.get();
         held.keySet().removeIf(address -> !now.contains(address) && giveUp(address));

@@ -238,7 +238,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void aZonesFileReadsNoOtherFiles() {
+    void zoneFileCannotIncludeOtherFiles() {
         configure(Map.of(
                 "shop.server",
                 "shop.example {\n  file db.shop.example\n}\n",
@@ -249,7 +249,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void noNameKeepsAPatternBusy() {
+    void noNameCausesExcessiveRegexMatchingTime() {
         configure("busy.override", """
                 template IN A busy.example {
                   match ^([a-z0-9]+)+\\.busy\\.example\\.$
@@ -273,7 +273,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void theRestHoldsWhenAPartIsNotUnderstood() throws IOException {
+    void unsupportedPartDoesNotDisableTheRest() throws IOException {
         configure("mixed.override", """
                 acl { # not there
                   allow net 10.0.0.0/8
@@ -302,7 +302,7 @@ class CustomDnsTest {
         "'example.org {\n  forward . tls://1.1.1.1\n}', 'plain DNS'",
         "'example.org {\n  hosts {\n    nas 10.0.0.1\n  }\n}', 'hosts'",
     })
-    void aMistakeIsNamed(String text, String part) {
+    void configurationErrorIsReported(String text, String part) {
         configure("wrong.server", text);
 
         assertThat(custom.problems()).singleElement().asString().contains(part);

@@ -70,7 +70,7 @@ class DnsServerTest {
     }
 
     @Test
-    void aServiceIsFoundByDatagramAndByConnection() throws IOException {
+    void serviceResolvesOverUdpAndTcp() throws IOException {
         Message query = query("kubernetes.default.svc.cluster.local.", Type.A);
 
         for (Message answer : List.of(udp(query), tcp(query))) {
@@ -81,7 +81,7 @@ class DnsServerTest {
     }
 
     @Test
-    void aNameThatIsNotThereIsDeniedForAShortTime() throws IOException {
+    void unknownNameGetsANegativeAnswerWithAShortTtl() throws IOException {
         Message answer = udp(query("nothing.default.svc.cluster.local.", Type.A));
 
         assertThat(answer.getRcode()).isEqualTo(Rcode.NXDOMAIN);
@@ -130,7 +130,7 @@ class DnsServerTest {
     }
 
     @Test
-    void anExternalNameIsFollowedWithinTheClusterAndOutside() throws IOException {
+    void externalNameResolvesInsideAndOutsideTheCluster() throws IOException {
         Message outside = udp(query("docs.shop.svc.cluster.local.", Type.A));
         assertThat(outside.getSection(Section.ANSWER).getFirst().rdataToString())
                 .isEqualTo("docs.example.org.");

@@ -56,7 +56,7 @@ class NodeOverlayTest {
     }
 
     @Test
-    void aNodeMayComeBackWithAnotherAddress() {
+    void nodeCanRejoinWithAnotherAddress() {
         hosts.drive("a", Backend.VXLAN, "192.0.2.10");
         hosts.drive("b", Backend.VXLAN, "192.0.2.11");
         hosts.tell("a", a() + " " + b("192.0.2.11"));

@@ -45,7 +45,7 @@ class PeerRoutesTest {
     }
 
     @Test
-    void aNodeThatWentLeavesNothing() {
+    void removedNodeLeavesNoEntries() {
         PeerRoutes routes = PeerRoutes.vxlan(peers(H2), peers());
 
         assertThat(routes.routeBatch()).contains("route del 10.42.1.0/24").contains("neigh del 10.42.1.0");
@@ -53,20 +53,20 @@ class PeerRoutesTest {
     }
 
     @Test
-    void nothingChangedIsNothingToDo() {
+    void unchangedPeersCauseNoUpdates() {
         assertThat(PeerRoutes.vxlan(peers(H2), peers(H2)).isEmpty()).isTrue();
         assertThat(PeerRoutes.hostGateway(peers(H2), peers(H2), "eth0").isEmpty())
                 .isTrue();
     }
 
     @Test
-    void onOneLinkAPlainRouteIsEnough() {
+    void peersOnTheSameLinkUseADirectRoute() {
         assertThat(PeerRoutes.hostGateway(peers(), peers(H2), "eth0").routeBatch())
                 .isEqualTo("route replace 10.42.1.0/24 via 192.0.2.12 dev eth0\n");
     }
 
     @Test
-    void whatANodeAnnouncesAnotherUnderstands() {
+    void nodeAnnouncementIsParsedByOtherNodes() {
         var config = new OverlayConfig("h2", "192.0.2.12", "10.42.0.0/16", Backend.VXLAN);
         Node node = new NodeBuilder()
                 .withNewMetadata()
@@ -85,7 +85,7 @@ class PeerRoutesTest {
     }
 
     @Test
-    void anAnnotationThatIsNoAddressIsNoPeer() {
+    void nodeWithAnInvalidAddressAnnotationIsNotAPeer() {
         Node node = new NodeBuilder()
                 .withNewMetadata()
                 .withName("h2")

@@ -132,7 +132,7 @@ class PolicyChangesTest {
     }
 
     @Test
-    void whatDoesNotChangeIsNotTouched() {
+    void unchangedRulesAreNotRewritten() {
         NftRuleset some = someRuleset();
 
         assertThat(some.changeFrom(some)).isEmpty();

@@ -124,7 +124,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void aPolicyActsForThePodsThatItSelects() {
+    void policyAppliesToTheSelectedPods() {
         enforce("{podSelector: {matchLabels: {app: web}}}");
 
         assertThat(callers(8080)).isEmpty();
@@ -139,14 +139,14 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void aPodSelectorMeansPodsOfThePolicysNamespace() {
+    void podSelectorMatchesPodsInThePolicysNamespace() {
         enforce("{podSelector: {}, ingress: [{from: [{podSelector: {}}]}]}");
 
         assertThat(callers(8080)).containsExactly("front");
     }
 
     @Test
-    void aNamespaceSelectorMeansAllPodsThere() {
+    void namespaceSelectorMatchesAllPodsInTheNamespace() {
         enforce("{podSelector: {}, ingress: [{from: [{namespaceSelector: {matchLabels: {team: ops}}}]}]}");
 
         assertThat(callers(8080)).containsExactly("monitor");
@@ -175,7 +175,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void portsMayBeNamedNumberedAndRanges() {
+    void portsCanBeNamesNumbersOrRanges() {
         enforce("{podSelector: {}, ingress: [{ports: [{port: metrics}]}]}");
         assertThat(callers(8080)).isEmpty();
         assertThat(callers(9090)).containsExactly("front", "monitor", "other");
@@ -189,7 +189,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void aProtocolWithoutPortsMeansAllOfThem() {
+    void protocolWithoutPortsMatchesAllPorts() {
         enforce("{podSelector: {}, ingress: [{ports: [{protocol: TCP}]}]}");
         assertThat(callers(8080)).containsExactly("front", "monitor", "other");
 
@@ -235,7 +235,7 @@ class PolicyTrafficTest {
 
     /** Cluster DNS and the API are there. */
     @Test
-    void whatAPodSendsToItsNodeIsEgress() {
+    void trafficFromAPodToItsNodeIsEgress() {
         enforce("{podSelector: {matchLabels: {app: front}}, policyTypes: [Egress]}");
         assertThat(reaches("front", NodeWithPod.NODE + ":8080")).isFalse();
         assertThat(reaches("pod", NodeWithPod.NODE + ":8080")).isTrue();

@@ -21,7 +21,7 @@ class PortSectionsTest {
     }
 
     @Test
-    void portsAreCutWhereThePeersChange() {
+    void portRangesAreSplitWhereThePeersChange() {
         assertThat(sections("tcp", List.of(at("tcp", 80, 90, A), at("tcp", 85, 85, B), at("udp", 53, 53, B))))
                 .containsExactly(
                         new PortSections.Section(new Ports("tcp", 80, 84), List.of(A)),

@@ -41,7 +41,7 @@ class StartingPodsTest {
     }
 
     @Test
-    void theNodeKnowsAnAddressBeforeTheApiDoes() {
+    void nodeKnowsAPodAddressBeforeTheApiServerDoes() {
         Pod pod = pod("a", "Pending", null);
         assertThat(addresses(pod)).isEmpty();
 
@@ -75,7 +75,7 @@ class StartingPodsTest {
     }
 
     @Test
-    void aPodThatAPolicySelectsLaterIsWaitedForThen() {
+    void podIsAwaitedOnceAPolicySelectsIt() {
         Pod pod = pod("a", "Running", "10.42.0.5");
         starting.add("a", PolicyPod.of(pod).orElseThrow(), false).inForce().countDown();
 
@@ -84,7 +84,7 @@ class StartingPodsTest {
 
     /** Otherwise one pod's rules would apply to the other. */
     @Test
-    void anAddressIsThatOfThePodWhichGotItLast() {
+    void addressBelongsToThePodThatReceivedItLast() {
         Pod before = pod("a", "Running", "10.42.0.5");
         Pod now = pod("b", "Pending", null);
 

@@ -68,7 +68,7 @@ class NftScriptTest {
     }
 
     @Test
-    void localTrafficKeepsItsSourceAndItsNodeButCallersOfTheClusterReachAll() {
+    void localPolicyKeepsSourceAndNodeButInClusterClientsReachAllBackends() {
         NftTable table = table(WEB);
         List<String> outside = table.chains().entrySet().stream()
                 .filter(chain -> chain.getKey().startsWith("out-"))
@@ -108,12 +108,12 @@ class NftScriptTest {
     }
 
     @Test
-    void nothingChangedIsNothingToDo() {
+    void unchangedServicesCauseNoUpdates() {
         assertThat(NftScript.change(table(WEB, EMPTY), table(WEB, EMPTY))).isEmpty();
     }
 
     @Test
-    void aChangedServiceLeavesTheOthersAlone() {
+    void changingOneServiceDoesNotAffectOthers() {
         String change = NftScript.change(table(WEB, EMPTY), table(web(List.of(HERE), 600), EMPTY));
 
         assertThat(change)
@@ -145,7 +145,7 @@ class NftScriptTest {
     }
 
     @Test
-    void whichBackendACallerHasSurvivesChangesOfOtherServices() {
+    void sessionAffinitySurvivesChangesToOtherServices() {
         assumeTrue(canMakeNamespaces(), "this machine cannot make network namespaces");
         NftTable before = table(WEB);
         String stay = before.affinitySets().firstKey();
@@ -158,7 +158,7 @@ class NftScriptTest {
     }
 
     @Test
-    void aThousandServicesLoadFastAndOneMoreFaster() {
+    void thousandServicesLoadQuicklyAndAddingOneIsFaster() {
         assumeTrue(canMakeNamespaces(), "this machine cannot make network namespaces");
         List<ServicePortRules> many = new ArrayList<>(
                 IntStream.range(0, 1000).mapToObj(NftScriptTest::service).toList());

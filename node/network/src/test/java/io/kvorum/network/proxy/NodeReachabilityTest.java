@@ -42,7 +42,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aNodeBehindASlowLinkHasMoreTime() {
+    void nodeBehindASlowLinkGetsALongerTimeout() {
         long answerTime = Duration.ofMillis(900).toNanos();
         ask();
         now += answerTime;
@@ -76,7 +76,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aNodeIsBackOnceItsAgentHasListenedForAWhile() {
+    void nodeIsReachableAgainAfterItsAgentHasListenedForAWhile() {
         askAndHear();
         askInVain(20);
         assertThat(check.isSilent()).isTrue();

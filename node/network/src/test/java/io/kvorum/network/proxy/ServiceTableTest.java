@@ -118,7 +118,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void whereNoOtherNodeHasPodsTheyStay() {
+    void podsOnAnUnreachableNodeAreKeptIfThereAreNoOthers() {
         assertThat(backends(pod("10.42.1.5", "off", true), pod("10.42.1.6", "off", false)))
                 .containsExactly("10.42.1.5");
     }

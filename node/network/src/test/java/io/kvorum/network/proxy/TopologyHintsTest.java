@@ -33,7 +33,7 @@ class TopologyHintsTest {
     }
 
     @Test
-    void callersStayInTheirZone() {
+    void trafficStaysInTheClientsZone() {
         assertThat(near("a2", "a", inZone("a1", "a"), inZone("b1", "b"))).containsExactly("a1");
     }
 

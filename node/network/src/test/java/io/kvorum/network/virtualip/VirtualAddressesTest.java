@@ -82,7 +82,7 @@ class VirtualAddressesTest {
     }
 
     @Test
-    void anAddressThatIsNotDueAnyMoreIsGivenUpAlone() throws IOException {
+    void onlyTheAddressThatIsNoLongerAssignedIsReleased() throws IOException {
         due(IPV4 + " " + IPV6);
         await(() -> has(IPV4) && has(IPV6));
 

@@ -33,7 +33,7 @@ final class ClientHello {
         int wanted = said < MESSAGE_HEAD
                 ? said
                 : MESSAGE_HEAD + number(bytes, RECORD_HEAD + 1, 3); // type, then three bytes of length
-        while (said < wanted && count + RECORD_HEAD <= MAX_BYTES) { // a hello in several records
+        while (said < wanted && count + RECORD_HEAD <= MAX_BYTES) { // a ClientHello may span several records
             int start = count;
             count = fill(in, bytes, count, start + RECORD_HEAD);
             count = fill(in, bytes, count, recordEnd(bytes, start));

@@ -47,7 +47,7 @@ final class Upstream {
         this.steady = steady;
     }
 
-    /** Different on each node, so that not all of them prefer the same server; the same after a restart. */
+    /** Returns a hash that differs between nodes, so that they do not all prefer the same server, and is stable across restarts. */
     private static long mixed(String text) {
         long hash = text.hashCode() * 0x9e3779b97f4a7c15L;
         hash = (hash ^ (hash >>> 32)) * 0xd6e8feb86659fd93L;

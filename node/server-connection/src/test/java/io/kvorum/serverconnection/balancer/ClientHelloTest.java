@@ -32,7 +32,7 @@ class ClientHelloTest {
     }
 
     @Test
-    void whatFollowsTheHelloIsLeftForLater() throws IOException {
+    void bytesAfterTheClientHelloAreNotConsumed() throws IOException {
         byte[] hello = record(message(50));
         var in = new ByteArrayInputStream(joined(hello, new byte[] {1, 2, 3}));
 
@@ -41,7 +41,7 @@ class ClientHelloTest {
     }
 
     @Test
-    void whatIsNoTlsIsPassedOnAsItCame() throws IOException {
+    void nonTlsDataIsForwardedUnchanged() throws IOException {
         assertThat(ClientHello.read(new ByteArrayInputStream("GET".getBytes(java.nio.charset.StandardCharsets.UTF_8))))
                 .asString(java.nio.charset.StandardCharsets.UTF_8)
                 .isEqualTo("GET");

@@ -66,7 +66,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aServerThatIsDeadCostsNoClientAnError() throws IOException {
+    void deadServerCausesNoClientErrors() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(one.address(), two.address()));
         one.die();
@@ -148,7 +148,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aListThatCameFromAnotherAddressIsNotThisClusters() throws Exception {
+    void serverListFromAnotherAddressIsNotUsedForThisCluster() throws Exception {
         LoadBalancer before = balancer("https://127.0.0.1:1");
         before.servers(List.of(two.address()));
         before.close();

@@ -37,7 +37,7 @@ public final class EntryCodec {
 
     private static final int RAISE_CLUSTER_VERSION = 14;
 
-    /** Enough for an entry without keys and values. */
+    /** The number of bytes that suffices for an entry without keys and values. */
     private static final int LITTLE = 64;
 
     private static final List<Alarm.Kind> ALARMS = List.of(Alarm.Kind.values());

@@ -42,7 +42,7 @@ public final class LeaseExpiry implements AutoCloseable {
     private final Duration afterElection;
     private final Parts parts;
     private final Map<LeaseId, Running> running = new ConcurrentHashMap<>();
-    /** One for each running lease, so that a tick costs nothing while nothing is due, however many leases there are. */
+    /** One scheduled check per active lease, so that a tick with nothing due does no work, regardless of the number of leases. */
     private final NavigableSet<Look> looks = new ConcurrentSkipListSet<>();
 
     /** The requests that wait for the leader's checkpoint. */
@@ -238,7 +238,7 @@ public final class LeaseExpiry implements AutoCloseable {
             LeaseId id = look.id();
             Running one = running.get(id);
             if (one == null) {
-                continue; // revoked just now
+                continue; // the lease was just revoked
             }
             if (one.deadline() <= time) {
                 acts.add(act(id, () -> expire(id, time, now)));

@@ -47,7 +47,7 @@ public final class Members {
         this.proposer = proposer;
     }
 
-    /** In the order of their ids. */
+    /** Returns the members sorted by ID. */
     public List<ClusterMember> all() {
         List<MemberRecord> records = currentReplica.get().mvcc().members();
         List<ClusterMember> members = new ArrayList<>();

@@ -72,7 +72,7 @@ public final class Proposer {
         return new StoreException.TimedOut("a write", deadline);
     }
 
-    /** The caller closes the waiter once it knows the result. */
+    /** Returns a waiter, which the caller must close once it has the result. */
     private Waiters.Waiter enter(Command command, @Nullable Fence fence) {
         parts.health().rejectWritesUnlessServing();
         Entry.Id id = parts.waiters().nextId();
@@ -95,7 +95,7 @@ public final class Proposer {
         return waiter;
     }
 
-    /** Once in the log, an entry that no member can read would stop all of them. */
+    /** Rejects an entry that cannot be decoded, because in the log it would stop every member. */
     private static void rejectUnreadable(Bytes entry) {
         try {
             EntryCodec.decode(entry);

@@ -68,7 +68,7 @@ public final class Quota {
         return currentReplica.get().mvcc().alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.NO_SPACE);
     }
 
-    /** @throws StoreException.Corrupt when members are known to differ */
+    /** @throws StoreException.Corrupt if the members' data is known to differ */
     public void rejectWhenCorrupt() {
         for (Alarm alarm : currentReplica.get().mvcc().alarms()) {
             if (alarm.kind() == Alarm.Kind.CORRUPT) {

@@ -50,7 +50,7 @@ public final class ReadBarrierBatcher {
         record Broken(Throwable cause) implements Outcome {}
     }
 
-    /** Returns when this replica has every write acknowledged before the call. */
+    /** Blocks until this replica has every write acknowledged before the call. */
     public void await() {
         judge(outcome(join(), deadline.plus(deadline)));
     }

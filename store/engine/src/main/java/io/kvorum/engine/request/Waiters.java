@@ -121,7 +121,7 @@ public final class Waiters {
             result.complete(new ProposalResult.Rejected(rejection));
         }
 
-        /** Empty when there was no result in time. */
+        /** Waits for the result, and returns empty on timeout. */
         Optional<ProposalResult> await() throws InterruptedException {
             try {
                 return Optional.of(timer.await(result, timeout));
@@ -139,7 +139,7 @@ public final class Waiters {
             return result;
         }
 
-        /** True while there is more to wait for. */
+        /** Times out an overdue asynchronous waiter. Returns true if it must be checked again later. */
         private boolean expire() {
             if (!hasThread && System.nanoTime() - begunNanos > timeout.toNanos()) {
                 result.completeExceptionally(new TimeoutException());

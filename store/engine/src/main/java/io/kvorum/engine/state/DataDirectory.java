@@ -78,7 +78,8 @@ final class DataDirectory {
         Path file = fresh.resolve(DATA_FILE);
         try {
             try {
-                Files.createLink(file, snapshot.resolve(DATA_FILE)); // a state may take half the disk
+                Files.createLink(
+                        file, snapshot.resolve(DATA_FILE)); // a hard link, because the database may fill half the disk
             } catch (IOException | UnsupportedOperationException e) {
                 Files.copy(snapshot.resolve(DATA_FILE), file, StandardCopyOption.REPLACE_EXISTING);
             }

@@ -54,7 +54,7 @@ public final class Health {
         return stopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** @throws StoreException.Stopped when not even reads are served */
+    /** @throws StoreException.Stopped if the store no longer serves even reads */
     public void rejectReadsIfStopped() {
         String reason = stopReason;
         if (reason != null) {

@@ -42,7 +42,7 @@ public final class Replica implements AutoCloseable {
     private static final List<String> TABLES =
             Arrays.stream(Table.values()).map(Table::text).toList();
 
-    /** Address space costs nothing, and a file may grow past its quota while free pages wait for readers. */
+    /** Generous, because address space is cheap and the file may exceed its quota while readers prevent the reuse of free pages. */
     private static final long LEAST_MAP_BYTES = 1L << 30;
 
     /** Some CPUs have only 512 GiB of address space. */
@@ -58,7 +58,7 @@ public final class Replica implements AutoCloseable {
     /** Never held across disk writes. Fair, so that a batch waits for one step of the sweeper at most. */
     private final ReentrantLock writeLock = new ReentrantLock(true);
 
-    /** Held across disk writes: LMDB has one writer at a time anyway, and layers must reach it in order. */
+    /** Held across disk writes: LMDB allows only one writer at a time, and layers must be written in order. */
     private final ReentrantLock disk = new ReentrantLock();
 
     private volatile Layers layers = Layers.none();
@@ -109,7 +109,7 @@ public final class Replica implements AutoCloseable {
         return Backend.open(new BackendConfig(directory, library, mapBytes, TABLES, config.maxViews()));
     }
 
-    /** A file has to grow before deletions make it smaller, also one that has outgrown a quota set lower since. */
+    /** Returns a map size that lets the file grow even if it exceeds a lowered quota, because deletions need space before they free any. */
     public static long mapBytes(long quotaBytes, long fileBytes) {
         long byQuota = 2 * Math.clamp(quotaBytes, LEAST_MAP_BYTES / 2, MAX_MAP_BYTES / 2);
         return Math.max(byQuota, fileBytes + LEAST_MAP_BYTES);
@@ -274,7 +274,8 @@ public final class Replica implements AutoCloseable {
         onDisk(() -> {
             writes.finish(copy);
             chosen.accept(fresh);
-            // Under the write lock: it has a view of the file that must not outlive it.
+            // Takes the write lock, because its holder has a view of the old file that must end before that file is
+            // closed.
             write(holder -> {
                 backend = copy;
                 directory = fresh;

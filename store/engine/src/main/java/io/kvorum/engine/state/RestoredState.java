@@ -18,7 +18,7 @@ import java.util.Arrays;
 public final class RestoredState implements AutoCloseable {
     private static final long BYTES_A_BATCH = 8 << 20;
     private static final long LEAST_MAP_BYTES = 1L << 30;
-    /** Pages of a tree that grows at its end are half full at worst, and old ones wait for the next batch. */
+    /** Map bytes per byte of content: appending leaves pages half full at worst, and old pages cannot be reused until the next batch. */
     private static final int MAP_BYTES_A_BYTE = 4;
 
     private final Backend backend;
@@ -54,13 +54,13 @@ public final class RestoredState implements AutoCloseable {
         }
     }
 
-    /** Writes what is left; the state then is as if the log had been applied up to the position. */
+    /** Writes the remaining data and marks the state as applied up to the log position. */
     public void finish(LogPosition applied) {
         backend.commit(batch, new AppliedPosition(applied.term(), applied.index()));
         batch = new WriteBatch();
     }
 
-    /** How many entries of the table have reached the disk. */
+    /** Returns the number of the table's entries that are on disk. */
     public long count(Table table) {
         long[] count = {0};
         try (ReadView view = backend.viewOfWriter()) {

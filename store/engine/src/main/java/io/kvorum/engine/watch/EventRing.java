@@ -10,7 +10,7 @@ final class EventRing {
     private final long budgetBytes;
     private @Nullable RevisionEvents[] pages = new @Nullable RevisionEvents[256];
 
-    /** Revision of the oldest page, and how many there are. */
+    /** The revision of the oldest page, and the number of pages. */
     private long first;
 
     private int count;
@@ -67,7 +67,7 @@ final class EventRing {
         return first;
     }
 
-    /** Pages from the revision on, which must be in the ring, up to a number of them. */
+    /** Returns up to {@code most} pages, starting at the revision, which must be in the ring. */
     List<RevisionEvents> from(long revision, int most) {
         List<RevisionEvents> found = new ArrayList<>();
         for (long at = revision; at < first + count && found.size() < most; at++) {

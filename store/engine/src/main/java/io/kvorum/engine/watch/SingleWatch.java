@@ -33,7 +33,7 @@ public final class SingleWatch implements WatchStream, WatchSignal {
 
     @Override
     public void grew(int events) {
-        // The watcher's own bounds are enough for one.
+        // A single watch needs no limit beyond the watcher's own.
     }
 
     @Override

@@ -21,7 +21,7 @@ public final class WatchGroup<T> implements Watches<T> {
     /** The number of ready watches that are drained at a time, because draining blocks publishing. */
     private static final int TAKEN_AT_ONCE = 64;
 
-    /** References to events, not their bytes; beyond this, watches read the history again instead. */
+    /** Limits the number of queued events, not their size. Beyond it, watches read the events from the history instead. */
     private static final int MAX_WAITING_EVENTS = 100_000;
 
     private final WatchHub hub;
@@ -101,7 +101,7 @@ public final class WatchGroup<T> implements Watches<T> {
             }
         }
 
-        /** A watch that lags goes to the end of the queue afterwards. */
+        /** Reads the next chunk of history. A watch that still lags then moves to the end of the queue. */
         private Optional<WatchUpdate<T>> readOn() {
             try {
                 return watcher.readOn().map(batch -> new WatchUpdate.Happened<>(reader, watcher.completed(batch)));

@@ -46,7 +46,7 @@ public final class WatchHub {
         }
     }
 
-    /** Called by the applying thread once readers see the revisions. */
+    /** Publishes the events. The applying thread calls this once the revisions are visible to readers. */
     public void publish(List<RevisionEvents> pages) {
         lock.lock();
         try {
@@ -97,7 +97,7 @@ public final class WatchHub {
         }
     }
 
-    /** Pages in memory from the revision on; empty when it is not in memory any more. */
+    /** Returns the pages starting at the revision, or empty if that revision is no longer in memory. */
     Optional<List<RevisionEvents>> recent(long from) {
         lock.lock();
         try {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param <T> the owner of a watch
  */
 public interface Watches<T> extends AutoCloseable {
-    /** @throws io.kvorum.store.StoreException.Compacted at once when the start is compacted */
+    /** @throws io.kvorum.store.StoreException.Compacted immediately if the start revision is compacted */
     OpenWatch open(WatchRequest request, T reader);
 
     /**
@@ -21,7 +21,7 @@ public interface Watches<T> extends AutoCloseable {
      */
     Optional<WatchUpdate<T>> next(Duration timeout) throws InterruptedException;
 
-    /** Closes all of them, and wakes the reader. */
+    /** Closes all watches and wakes the reader. */
     @Override
     void close();
 }

@@ -78,7 +78,7 @@ class LeaseExpiryTest {
     }
 
     @Test
-    void whatIsLeftOfALongLeaseIsWrittenDownEveryFiveMinutes() throws InterruptedException {
+    void remainingTtlOfALongLeaseIsCheckpointedEveryFiveMinutes() throws InterruptedException {
         BlockingQueue<Long> left = new LinkedBlockingQueue<>();
         var parts = new LeaseExpiry.Parts(List::of, (_, _, _) -> {}, (_, seconds, _) -> left.add(seconds));
         try (var clock = new LeaseExpiry(time::get, Duration.ofSeconds(1), parts)) {

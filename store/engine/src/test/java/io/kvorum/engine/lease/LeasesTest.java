@@ -79,7 +79,7 @@ class LeasesTest {
     }
 
     @Test
-    void aRenewedLeaseHasItsWholeTimeAgain() {
+    void renewalResetsTheLeaseToItsFullTtl() {
         store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
         pass(Duration.ofSeconds(25));
         assertThat(store.leases().keepAlive(LEASE)).isEqualTo(30);
@@ -88,7 +88,7 @@ class LeasesTest {
 
     /** As in etcd, where K3s's timing settings result in eight seconds. */
     @Test
-    void aLeaseLivesAtLeastOneAndAHalfElections() {
+    void minimumTtlIsOneAndAHalfElectionTimeouts() {
         store.close();
         store = EmbeddedStore.open(
                 EngineConfig.in(directory), electing(Duration.ofSeconds(5)), InstantSource.system(), time::get);
@@ -128,7 +128,7 @@ class LeasesTest {
     }
 
     @Test
-    void whatIsNotThereIsNotFound() {
+    void unknownLeaseIsNotFound() {
         assertThatThrownBy(() -> store.leases().keepAlive(LEASE)).isInstanceOf(StoreException.LeaseNotFound.class);
         assertThatThrownBy(() -> store.leases().state(LEASE)).isInstanceOf(StoreException.LeaseNotFound.class);
         assertThatThrownBy(() -> store.leases().revoke(LEASE, AuthCheck.ANYONE))

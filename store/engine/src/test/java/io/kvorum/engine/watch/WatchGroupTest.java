@@ -113,7 +113,7 @@ class WatchGroupTest {
     }
 
     @Test
-    void aWatchThatReadsALongHistoryDoesNotKeepTheOthersWaiting() throws Exception {
+    void watchThatReadsALongHistoryDoesNotBlockOthers() throws Exception {
         try (TestStore script = TestStore.with(EngineConfig.in(directory).withHistoryBytes(LITTLE))) {
             String value = "x".repeat(400_000);
             for (int i = 0; i < 30; i++) {
@@ -131,7 +131,7 @@ class WatchGroupTest {
     }
 
     @Test
-    void whatDoesNotFitIntoMemoryIsReadFromTheHistoryInstead() throws Exception {
+    void eventsThatDoNotFitInMemoryAreReadFromTheHistory() throws Exception {
         try (TestStore script = TestStore.in(directory)) {
             Reader reader = new Reader(script);
             int watches = 500;

@@ -27,7 +27,7 @@ record LogRecord(StoredEntry entry, long batch, int place) {
         return (HEADER + payloadLength + 7) & ~7;
     }
 
-    /** The index of the first entry of this record's batch. */
+    /** Returns the index of the first entry in this record's batch. */
     long batchBegin() {
         return entry.index() - place;
     }

@@ -57,7 +57,7 @@ final class LogRecovery {
         return segments;
     }
 
-    /** The largest batch number or birth in the files. */
+    /** Returns the largest batch number in the records and segment headers. */
     long lastBatch() {
         return lastBatch;
     }
@@ -92,7 +92,7 @@ final class LogRecovery {
         return header;
     }
 
-    /** A crash in the middle of a reset leaves segments behind that the reset meant to delete. */
+    /** Deletes the obsolete segments that a crash during a reset left behind, and returns the others. */
     private static List<Headed> withoutVoided(List<Headed> headers) throws IOException {
         long voidBelow = headers.stream()
                 .filter(headed -> headed.header().voidsEarlier())

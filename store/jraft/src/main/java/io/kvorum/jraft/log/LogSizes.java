@@ -7,7 +7,7 @@ package io.kvorum.jraft.log;
  * @param preallocateBytes zeros written in advance, so that most syncs need not update the file's size and block list
  */
 public record LogSizes(int segmentBytes, int preallocateBytes) {
-    /** 8 MiB: about one snapshot interval of ordinary objects, so that a truncated log really gives its space back. */
+    /** 8 MiB: about one snapshot interval of typical objects, so that truncating the log frees disk space. */
     public static final LogSizes DEFAULT = new LogSizes(8 << 20, 1 << 20);
 
     public LogSizes {

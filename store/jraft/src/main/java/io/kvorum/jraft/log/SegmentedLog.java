@@ -100,7 +100,7 @@ public final class SegmentedLog implements Closeable {
         }
     }
 
-    /** The entry's term; 0 when the entry is not there. */
+    /** Returns the entry's term, or 0 if the log does not contain the entry. */
     public long term(long index) {
         lock.readLock().lock();
         try {
@@ -111,7 +111,7 @@ public final class SegmentedLog implements Closeable {
         }
     }
 
-    /** The entry, or null when it is not there. */
+    /** Returns the entry, or null if the log does not contain it. */
     public @Nullable StoredEntry entry(long index) {
         Segment.Place place = place(index);
         if (place == null) {
@@ -262,7 +262,7 @@ public final class SegmentedLog implements Closeable {
         });
     }
 
-    /** Drops everything; the next entry will be {@code nextIndex}. */
+    /** Discards all entries. The next entry will have the index {@code nextIndex}. */
     public void reset(long nextIndex) {
         Invariant.check(nextIndex > 0, "a log cannot start with entry %d", nextIndex);
         changing("reset", () -> {
@@ -270,7 +270,7 @@ public final class SegmentedLog implements Closeable {
             watch.retry(() -> addSegment(nextIndex, true));
             for (Segment segment : gone.reversed()) {
                 if (segment.firstIndex() == nextIndex) {
-                    segment.close(); // its file was replaced
+                    segment.close(); // the new segment has replaced its file
                 } else {
                     segment.delete();
                 }

@@ -6,11 +6,11 @@ import io.kvorum.model.Bytes;
 public record StoredEntry(long index, long term, Kind kind, Bytes payload) {
     /** The payload type. The code is part of the file format. */
     public enum Kind {
-        /** Opens a term; the payload is empty. */
+        /** The first entry of a term; the payload is empty. */
         NO_OPERATION(1),
         /** An entry for the state machine. */
         DATA(2),
-        /** The members from this entry on. */
+        /** The membership that applies from this entry on. */
         CONFIGURATION(3);
 
         final byte code;

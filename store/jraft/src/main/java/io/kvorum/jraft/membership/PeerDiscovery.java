@@ -165,7 +165,7 @@ public final class PeerDiscovery {
         MemberId asker = PeerName.id(asked.getServerId());
         boolean isNews = asked.getMembersIndex() > memberships.indexAt(Long.MAX_VALUE);
         if (isNews || !names(memberships.latest().orElse(List.of()), self.id())) {
-            greet(LogEntryCodec.parsed(asked.getServerId())); // it may know whether this one is still a member
+            greet(LogEntryCodec.parsed(asked.getServerId())); // the sender may know whether this member was removed
         }
         return greeting().setStanding(standing(asker, asked.getMembersIndex())).build();
     }

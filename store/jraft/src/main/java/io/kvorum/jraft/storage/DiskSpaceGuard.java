@@ -96,7 +96,8 @@ public final class DiskSpaceGuard implements DiskFullListener {
         if (voteTrouble == null || closed.getCount() == 0) {
             return;
         }
-        if (retrying.compareAndSet(false, true)) { // it waits for the disk, so not on the timers' thread
+        if (retrying.compareAndSet(
+                false, true)) { // the retry blocks on the disk, so it must not run on the timer thread
             Thread.ofVirtual().name("vote-retry").start(() -> {
                 retry.run();
                 retrying.set(false);
@@ -174,7 +175,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
         return true;
     }
 
-    /** Called before term and vote are written down. */
+    /** Frees disk space before the term and vote are persisted. */
     void makeSpaceForVote() {
         if (usable() < VOTE_BYTES) {
             try {

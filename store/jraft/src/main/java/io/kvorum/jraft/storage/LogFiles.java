@@ -47,9 +47,7 @@ public final class LogFiles implements LogStorage {
     private final DurationHistogram syncs = DurationHistogram.ofDisk();
     private @Nullable SegmentedLog log;
 
-    /**
-     * @param membersSeen is called when an entry that changes the members was written
-     */
+    /** @param membersSeen is called after a membership change entry is written */
     public LogFiles(
             Path directory,
             MembershipHistory memberships,

@@ -29,7 +29,7 @@ public final class MembershipHistory {
         byIndex.tailMap(lastKept, false).clear();
     }
 
-    /** Forgets what is older than the newest configuration at or before the index. */
+    /** Discards the configurations older than the one in effect at the index. */
     synchronized void forgetBefore(long index) {
         Long newest = byIndex.floorKey(index);
         if (newest != null) {
@@ -37,7 +37,7 @@ public final class MembershipHistory {
         }
     }
 
-    /** The members once everything up to the index is applied; empty when no configuration is known to that point. */
+    /** Returns the members after all entries up to the index are applied, or empty if no configuration is known at that index. */
     public synchronized Optional<List<Member>> at(long index) {
         return Optional.ofNullable(byIndex.floorEntry(index)).map(Map.Entry::getValue);
     }
@@ -63,7 +63,7 @@ public final class MembershipHistory {
         return Optional.empty();
     }
 
-    /** The newest members, committed or not. */
+    /** Returns the members of the latest configuration, whether or not it is committed. */
     public synchronized Optional<List<Member>> latest() {
         return Optional.ofNullable(byIndex.lastEntry()).map(Map.Entry::getValue);
     }

@@ -50,7 +50,7 @@ final class VoteFile implements RaftMetaStorage {
                 votedFor.parse(found.getVotedfor());
             }
         } catch (FileNotFoundException _) {
-            return true; // never voted
+            return true; // this member has never voted
         } catch (IOException | RuntimeException e) { // JRaft's reader throws arbitrary exceptions for a damaged file
             throw new LogUnusable(
                     ("%s, which contains this member's Raft term and vote, cannot be read: %s. A member that lost its "

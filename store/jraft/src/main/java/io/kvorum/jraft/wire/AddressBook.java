@@ -144,7 +144,7 @@ public final class AddressBook {
         synchronized (this) {
             Optional<Place> known = newest(member);
             if (known.isPresent() && known.get().address().equals(plain)) {
-                return false; // its number stays the one the member gave
+                return false; // keeps the number that the member assigned to this address
             }
             isNews = enter(new Place(member, plain, known.map(Place::number).orElse(0L) + 1));
         }

@@ -83,7 +83,7 @@ enum MessageType {
         throw new InvalidProtocolBufferException("a peer sent a message of the unknown type " + code);
     }
 
-    /** The message shares the bytes. */
+    /** Parses the message without copying the bytes. */
     Message parse(ByteString bytes) throws IOException {
         CodedInputStream in = bytes.newCodedInput();
         in.enableAliasing(true);

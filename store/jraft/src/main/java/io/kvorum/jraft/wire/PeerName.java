@@ -22,7 +22,7 @@ public final class PeerName {
         return new PeerId("%016x@%s".formatted(id.value(), host(address).replace(':', '_')), address.getPort());
     }
 
-    /** A name is kept as a name only if it was given unresolved. */
+    /** Returns the IP address, or the host name if the address is unresolved. */
     private static String host(InetSocketAddress address) {
         InetAddress resolved = address.getAddress();
         return resolved == null ? address.getHostString() : resolved.getHostAddress();
@@ -36,7 +36,7 @@ public final class PeerName {
         return id(peer.getIp());
     }
 
-    /** The id in a peer's text form. */
+    /** Extracts the member ID from a peer's text form. */
     public static MemberId id(String peer) {
         int at = peer.indexOf('@');
         if (at != 16) {
@@ -52,7 +52,7 @@ public final class PeerName {
         return address(isIpv6(literal) ? literal : host, peer.getPort());
     }
 
-    /** Names of hosts may have underscores too. */
+    /** Distinguishes an IPv6 address from a host name, which may also contain underscores. */
     private static boolean isIpv6(String host) {
         String address = host.split("%", 2)[0];
         boolean isWhole =
@@ -60,7 +60,7 @@ public final class PeerName {
         return isWhole && address.chars().allMatch(c -> c == ':' || c == '.' || Character.digit(c, 16) >= 0);
     }
 
-    /** A name is looked up when it is dialled, not before. */
+    /** Leaves a host name unresolved until it is dialled. */
     public static InetSocketAddress address(String host, int port) {
         return isLiteral(host) ? new InetSocketAddress(host, port) : InetSocketAddress.createUnresolved(host, port);
     }

@@ -114,7 +114,7 @@ public final class PeerServer implements RpcServer {
         }
     }
 
-    /** @throws IllegalArgumentException when the header names no member */
+    /** @throws IllegalArgumentException if the header does not contain a member ID */
     static MemberId member(Metadata headers, Metadata.Key<String> key) {
         String text = headers.get(key);
         if (text == null) {

@@ -4,9 +4,9 @@ package io.kvorum.jraft.wire;
 public final class RequestFailed extends Exception {
     /** Indicates whether the request may have reached the peer. */
     public enum Reach {
-        /** It never left this member. */
+        /** The request was not sent. */
         NOT_SENT,
-        /** The peer may have it, and may have acted on it. */
+        /** The peer may have received and processed the request. */
         MAYBE_SENT,
         /** Like the previous value, but the request timed out. */
         TIMED_OUT

@@ -69,7 +69,7 @@ public final class StoredClusterId {
         return ByteBuffer.wrap(digest.digest()).getLong() | 1;
     }
 
-    /** 0 while it is not known. */
+    /** Returns the cluster ID, or 0 while it is unknown. */
     public long id() {
         return id;
     }

@@ -68,7 +68,7 @@ class SegmentedLogTest {
 
     /** Compares seeded random appends, truncations, resets and reopenings with a list. A failure reports the seed. */
     @Test
-    void theLogIsAListWhateverHappensToIt() throws IOException {
+    void logBehavesLikeAListUnderAnyOperations() throws IOException {
         for (long seed = 1; seed <= 60; seed++) {
             Path own = directory.resolve("seed-" + seed);
             walk(own, seed);
@@ -337,7 +337,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void readersSeeWholeEntriesWhileTheLogIsCutAndGrows() throws Exception {
+    void readersSeeCompleteEntriesDuringTruncationAndAppends() throws Exception {
         try (var log = open()) {
             var failure = new java.util.concurrent.atomic.AtomicReference<Throwable>();
             var stop = new java.util.concurrent.atomic.AtomicBoolean();

@@ -131,7 +131,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void anAddressThatIsWrongDoesNoHarm() {
+    void wrongAddressIsTolerated() {
         startThree();
         TestMember leader = leader();
         leader.write("before");

@@ -28,14 +28,14 @@ final class MembershipHistoryTest {
     }
 
     @Test
-    void aVoteInALaterEntryIsNotSeenYet() {
+    void promotionInALaterEntryIsNotVisibleYet() {
         aLearnerIsGivenItsVote();
 
         assertThat(history.lastSeen(NEWCOMER, 11)).map(Member::isLearner).contains(true);
     }
 
     @Test
-    void aVoteInAnAppliedEntryIsRemembered() {
+    void promotionInAnAppliedEntryIsRemembered() {
         aLearnerIsGivenItsVote();
         history.note(13, new Configuration(List.of(peer(1))));
 
@@ -43,7 +43,7 @@ final class MembershipHistoryTest {
     }
 
     @Test
-    void beforeItsFirstEntryAMemberWasNothing() {
+    void memberIsUnknownBeforeItsFirstEntry() {
         aLearnerIsGivenItsVote();
 
         assertThat(history.lastSeen(NEWCOMER, 9)).isEmpty();

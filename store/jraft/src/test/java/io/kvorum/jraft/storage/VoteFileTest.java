@@ -31,7 +31,7 @@ class VoteFileTest {
     }
 
     @Test
-    void aMemberThatCannotWriteItsVoteFollowsButNeitherVotesNorLeadsAndReturnsOnceItCan() throws IOException {
+    void memberThatCannotPersistItsVoteOnlyFollowsUntilItCan() throws IOException {
         List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
         three.forEach(member -> members.add(TestMember.start(TestMember.config(
                 directory.resolve(member.id().toString()), member, three, new PeerSecurity.PlainOnLoopback()))));
@@ -72,7 +72,7 @@ class VoteFileTest {
     }
 
     @Test
-    void aLoneMemberThatCannotWriteItsVoteLeadsOnceItCan() throws IOException {
+    void singleMemberLeadsOnceItCanPersistItsVote() throws IOException {
         Member lone = TestMember.voter(1);
         JRaftLogConfig config = TestMember.config(directory, lone, List.of(lone), new PeerSecurity.PlainOnLoopback());
         try (TestMember member = TestMember.start(config)) {
@@ -93,7 +93,7 @@ class VoteFileTest {
     }
 
     @Test
-    void aMemberWhoseVoteWasDamagedDoesNotStart() throws IOException {
+    void memberWithACorruptVoteFileDoesNotStart() throws IOException {
         Member lone = TestMember.voter(1);
         JRaftLogConfig config = TestMember.config(directory, lone, List.of(lone), new PeerSecurity.PlainOnLoopback());
         try (TestMember member = TestMember.start(config)) {

@@ -15,7 +15,7 @@ class DebouncerTest {
     private static final long LAST = 5;
 
     @Test
-    void anActWaitsUntilTheNumberRests() throws InterruptedException {
+    void actionWaitsUntilTheValueIsStable() throws InterruptedException {
         AtomicLong looks = new AtomicLong();
         BlockingQueue<Long> acts = new LinkedBlockingQueue<>();
         try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor()) {

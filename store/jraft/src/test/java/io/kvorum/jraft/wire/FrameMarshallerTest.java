@@ -27,12 +27,12 @@ class FrameMarshallerTest {
     }
 
     @Test
-    void aFrameIsReadAsItWasWritten() throws IOException {
+    void frameRoundTrips() throws IOException {
         assertThat(marshaller.parse(new ByteArrayInputStream(bytes()))).isEqualTo(frame);
     }
 
     @Test
-    void aFrameHandsItselfOverInOnePiece() throws IOException {
+    void frameIsTransferredInOnePiece() throws IOException {
         InputStream stream = marshaller.stream(frame);
         var target = new ByteArrayOutputStream();
 

@@ -12,7 +12,7 @@ class PeerNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"shop_1", "a_b_c", "till.shop_1.example", "node-1"})
-    void aHostKeepsItsNameWithUnderscoresAndAll(String host) {
+    void hostnameWithUnderscoresIsPreserved(String host) {
         InetSocketAddress address = InetSocketAddress.createUnresolved(host, 2380);
 
         assertThat(PeerName.address(PeerName.of(ID, address))).isEqualTo(address);
@@ -20,7 +20,7 @@ class PeerNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.2", "fd00:0:0:0:0:0:0:2", "::1", "1:2:3:4:5:6:7:8", "0:0:0:0:0:0:0:1"})
-    void anAddressStaysOne(String host) {
+    void ipAddressIsPreserved(String host) {
         InetSocketAddress address = new InetSocketAddress(host, 2380);
 
         assertThat(PeerName.address(PeerName.of(ID, address))).isEqualTo(address);

@@ -10,7 +10,7 @@ public enum AuthProblem {
     ROLE_EXISTS,
     ROLE_EMPTY,
     ROLE_NOT_FOUND,
-    /** More than 32,768 bytes, for a user or a role. */
+    /** A user or role name is longer than 32,768 bytes. */
     NAME_TOO_LONG,
     AUTH_FAILED,
     PERMISSION_DENIED,

@@ -29,7 +29,7 @@ public record AuthRole(String name, List<Permission> permissions) {
                 permissions.stream().filter(one -> !one.isAbout(key, rangeEnd)).toList());
     }
 
-    /** The protobuf message {@code authpb.Role}. */
+    /** Encodes the role as the protobuf message {@code authpb.Role}. */
     public Bytes encode() {
         WireWriter out = new WireWriter(128);
         out.bytes(NAME, Bytes.utf8(name));

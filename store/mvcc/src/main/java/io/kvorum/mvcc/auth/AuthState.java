@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AuthState(
         boolean isEnabled, long revision, SortedMap<String, AuthUser> users, SortedMap<String, AuthRole> roles) {
-    /** The user and the role that may do everything. */
+    /** The name of the user and the role that have all permissions. */
     public static final String ROOT = "root";
 
     public AuthState {

@@ -22,7 +22,7 @@ public record AuthUser(String name, AuthChange.Secret password, boolean hasPassw
         return new AuthUser(name, password, hasPassword, other.stream().sorted().toList());
     }
 
-    /** The protobuf message {@code authpb.User}. */
+    /** Encodes the user as the protobuf message {@code authpb.User}. */
     public Bytes encode() {
         WireWriter out = new WireWriter(128);
         out.bytes(NAME, Bytes.utf8(name));

@@ -45,7 +45,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
         return new KeyRange(key, isOpen() ? null : rangeEnd);
     }
 
-    /** The protobuf message {@code authpb.Permission}. */
+    /** Encodes the permission as the protobuf message {@code authpb.Permission}. */
     Bytes encode() {
         WireWriter out = new WireWriter(64);
         out.number(KIND, KINDS.indexOf(kind));

@@ -230,7 +230,7 @@ final class AuthTable {
         return commit(state.users(), roles, changes);
     }
 
-    /** Always null: there is no problem. */
+    /** Always returns null, which means success. */
     private @Nullable AuthProblem commit(
             SortedMap<String, AuthUser> users, SortedMap<String, AuthRole> roles, Changes changes) {
         state = new AuthState(state.isEnabled(), state.revision() + 1, users, roles);

@@ -51,15 +51,15 @@ public final class HistoryReader {
     }
 
     /**
-     * etcd's hash over the records up to a revision: members that agree have the same.
+     * Computes etcd's hash over the records up to a revision. Consistent members have the same hash.
      *
-     * @param compacted what is compacted at that moment
+     * @param compacted the compacted revision at that time
      */
     public int hash(Revision upTo, Revision compacted, StoredState state) {
         return HistoryHash.of(index, upTo.value(), compacted.value(), state);
     }
 
-    /** The key as it was before the revision; null when it was not there, or when that is compacted. */
+    /** Returns the key's state before the revision, or null if the key did not exist or that state is compacted. */
     public @Nullable KeyValue before(Key key, Revision revision, StoredState state) {
         KeyHistory history = index.history(key);
         int place = history.aliveAt(revision.value() - 1);

@@ -17,7 +17,7 @@ final class KeyHistory {
     static final KeyHistory EMPTY = new KeyHistory();
 
     private volatile long[] cells;
-    /** Written after the cells and read before them: what is within the length is complete. */
+    /** Written after the cells and read before them, so that all cells within the length are complete. */
     private volatile int length;
 
     private long created;
@@ -74,12 +74,12 @@ final class KeyHistory {
         return changes > 0 && !isDeletion(changes - 1);
     }
 
-    /** The revision that created the newest generation; 0 when the key is deleted. */
+    /** Returns the revision that created the newest generation, or 0 if the key is deleted. */
     long created() {
         return created;
     }
 
-    /** The newest version; 0 when the key is deleted. */
+    /** Returns the newest version, or 0 if the key is deleted. */
     long version() {
         return version;
     }

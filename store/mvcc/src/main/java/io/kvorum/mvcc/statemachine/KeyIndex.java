@@ -48,7 +48,7 @@ final class KeyIndex {
         return byName.getOrDefault(key, KeyHistory.EMPTY);
     }
 
-    /** Adds a put to a key's history, which is returned. */
+    /** Adds a put to a key's history and returns the history. */
     KeyHistory put(Key key, RevisionKey at) {
         KeyHistory known = byName.get(key);
         if (known != null) {
@@ -61,7 +61,7 @@ final class KeyIndex {
         return first;
     }
 
-    /** Adds a deletion to the history of a key that is there. */
+    /** Adds a deletion to the history of an existing key. */
     void delete(Key key, RevisionKey at) {
         KeyHistory known = byName.get(key);
         if (known == null) {

@@ -39,7 +39,7 @@ public final class RangeSelection {
         return takesFirst(range) ? answer(range, items, count, count > items.size()) : selected(range, items, count);
     }
 
-    /** Sorted by something else, or filtered: all items must be seen before the limit cuts. */
+    /** Handles a range that is filtered or not sorted by key, which needs all items before the limit is applied. */
     private static OperationResult.OfRange selected(Operation.Range range, List<KeyValue> items, long count) {
         List<KeyValue> chosen = new ArrayList<>();
         for (KeyValue item : items) {

@@ -39,7 +39,7 @@ final class RevisionWriter {
         this.isAwaited = isAwaited;
     }
 
-    /** The operations of the branch that was decided on before. */
+    /** Runs the operations of the previously selected branch. */
     OperationResult.OfTxn run(TxnPath path) {
         List<OperationResult> answers = new ArrayList<>();
         int nested = 0;
@@ -158,7 +158,7 @@ final class RevisionWriter {
         return new RevisionKey(before + 1, events.size());
     }
 
-    /** The revision afterwards: a new one only if something was changed. */
+    /** Returns the resulting revision, which is new only if something changed. */
     long revision() {
         return events.isEmpty() ? before : before + 1;
     }

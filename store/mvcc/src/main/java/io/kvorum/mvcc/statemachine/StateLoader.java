@@ -63,7 +63,7 @@ final class StateLoader {
         return leases;
     }
 
-    /** Revision of the last record; 0 without one. */
+    /** Returns the revision of the last record, or 0 if there is none. */
     long newest() {
         return newest;
     }

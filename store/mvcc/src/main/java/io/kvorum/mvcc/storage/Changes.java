@@ -43,7 +43,7 @@ public final class Changes {
                 + (change.value() == null ? 0 : change.value().length());
     }
 
-    /** A record of this batch or of the disk. */
+    /** Returns the record from this batch or from disk. */
     public Bytes recordAt(RevisionKey revision) {
         Bytes key = revision.ofValue();
         Bytes fresh = freshRecords.get(key);

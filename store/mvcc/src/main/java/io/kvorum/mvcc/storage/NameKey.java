@@ -9,7 +9,7 @@ import io.kvorum.mvcc.wire.WireReader;
  * key. The record contains the full name. Stateless.
  */
 public final class NameKey {
-    /** The longest key of etcd's file, in which a snapshot keeps the names. */
+    /** The maximum key length in etcd's database file, where a snapshot stores the names as keys. */
     public static final int MAX_NAME_BYTES = 32_768;
 
     /** The longest key that LMDB accepts. */

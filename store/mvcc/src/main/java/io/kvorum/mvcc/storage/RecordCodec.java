@@ -34,7 +34,7 @@ public final class RecordCodec {
         return out.toBytes();
     }
 
-    /** Key and value share the memory of the record. */
+    /** Decodes a record without copying: the key and value share its memory. */
     public static KeyValue decode(Bytes record) {
         Bytes key = Bytes.EMPTY;
         Bytes value = Bytes.EMPTY;

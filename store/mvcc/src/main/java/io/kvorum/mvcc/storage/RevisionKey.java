@@ -12,7 +12,7 @@ public record RevisionKey(long main, long sub) implements Comparable<RevisionKey
     private static final byte SEPARATOR = '_';
     private static final byte TOMBSTONE = 't';
 
-    /** The first key a record of this revision can have. */
+    /** Returns the lowest key that a record of this revision can have. */
     public static Bytes startOf(long main) {
         return new RevisionKey(main, 0).ofValue();
     }

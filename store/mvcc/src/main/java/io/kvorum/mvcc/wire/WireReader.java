@@ -23,7 +23,7 @@ public final class WireReader {
         this.source = source;
     }
 
-    /** Moves to the next field; false at the end. */
+    /** Advances to the next field. Returns false at the end of the message. */
     public boolean next() {
         if (position >= source.length()) {
             return false;

@@ -36,7 +36,7 @@ public final class WireWriter {
         }
     }
 
-    /** Writes the field even when it is empty, as a member of a repeated field. */
+    /** Writes an element of a repeated field, even if it is empty. */
     public void element(int field, Bytes value) {
         if (value.isEmpty()) {
             varint(((long) field << 3) | LENGTH_DELIMITED);

@@ -46,7 +46,7 @@ class AuthTest {
     }
 
     @Test
-    void usersAndRolesOutliveARestart() {
+    void usersAndRolesSurviveARestart() {
         reader("ann", "a", "c");
         AuthState before = mvcc.auth();
         mvcc = Mvcc.restore(disk);

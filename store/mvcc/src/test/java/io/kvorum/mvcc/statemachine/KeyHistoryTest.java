@@ -13,7 +13,7 @@ class KeyHistoryTest {
 
     /** Every third change is a deletion. */
     @Test
-    void whatIsThereStaysWhereItIsWhileTheHistoryGrows() throws Exception {
+    void existingEntriesDoNotMoveWhileTheHistoryGrows() throws Exception {
         KeyHistory history = new KeyHistory();
         AtomicLong newest = new AtomicLong();
         CountDownLatch reads = new CountDownLatch(1);

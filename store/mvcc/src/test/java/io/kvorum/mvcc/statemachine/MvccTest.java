@@ -28,7 +28,7 @@ class MvccTest {
     private final Mvcc mvcc = Mvcc.restore(disk);
 
     @Test
-    void recordsHaveTheBytesOfEtcdsFile() {
+    void recordEncodingMatchesEtcd() {
         apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("b"))));
         apply(transact(new Operation.DeleteRange(KeyRange.single(Key.of("a")), false)));
 
@@ -46,7 +46,7 @@ class MvccTest {
     }
 
     @Test
-    void aTransactionsChangesShareARevisionAndAreNumberedInside() {
+    void changesOfATransactionShareARevisionAndHaveSubRevisions() {
         Applied applied = apply(transact(
                 new Operation.Put(Key.of("b"), Bytes.utf8("1")), new Operation.Put(Key.of("a"), Bytes.utf8("1"))));
 
@@ -97,7 +97,7 @@ class MvccTest {
     }
 
     @Test
-    void nestedTransactionsAreDecidedBeforeAnythingIsWritten() {
+    void nestedTransactionsAreEvaluatedBeforeAnyWrite() {
         Operation.Txn seesTheKeyMissing = new Operation.Txn(
                 List.of(Compare.isMissing(Key.of("a"))),
                 List.of(new Operation.Put(Key.of("b"), Bytes.utf8("missing"))),
@@ -131,7 +131,7 @@ class MvccTest {
     }
 
     @Test
-    void aLeaseThatWasRenewedBeforeItsExpiryCameThroughTheLogStays() {
+    void leaseRenewedBeforeItsExpiryEntryIsAppliedIsKept() {
         LeaseId lease = new LeaseId(7);
         apply(new Command.LeaseGrant(lease, 30));
         apply(new Command.LeaseCheckpoint(lease, 5));
@@ -167,7 +167,7 @@ class MvccTest {
     }
 
     @Test
-    void aSweepThatACrashInterruptedIsDoneAgain() {
+    void sweepInterruptedByACrashIsRepeated() {
         for (int i = 0; i < 10; i++) {
             apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("" + i))));
         }

@@ -52,12 +52,12 @@ public final class DatabaseFile implements AutoCloseable {
         return file;
     }
 
-    /** The bytes of all pages in use or free; the file may be longer. */
+    /** Returns the size of all used and free pages. The file may be larger. */
     public long sizeBytes() {
         return pages.meta().pages() * pages.meta().pageSize();
     }
 
-    /** The names of the buckets in their order. */
+    /** Returns the bucket names in order. */
     public List<Bytes> buckets() {
         List<Bytes> names = new ArrayList<>();
         Cursor cursor = top(new BitSet());
@@ -67,7 +67,7 @@ public final class DatabaseFile implements AutoCloseable {
         return List.copyOf(names);
     }
 
-    /** A cursor before the first entry of the bucket; empty when there is no such bucket. */
+    /** Returns a cursor positioned before the bucket's first entry, or empty if the bucket does not exist. */
     public Optional<Cursor> bucket(Bytes name) {
         Cursor cursor = top(new BitSet());
         while (cursor.next()) {
@@ -79,9 +79,9 @@ public final class DatabaseFile implements AutoCloseable {
     }
 
     /**
-     * Reads everything once, buckets and entries in order, and proves that every page is reached exactly once or free.
+     * Reads all buckets and entries in order, and verifies that every page is either free or referenced exactly once.
      *
-     * @throws SnapshotDamaged also when a page is lost
+     * @throws SnapshotDamaged if the file is damaged, which includes a page that is neither free nor referenced
      */
     public void readThrough(Visitor visitor) {
         BitSet seen = new BitSet();

@@ -41,7 +41,7 @@ public final class DatabaseWriter implements AutoCloseable {
      */
     public static DatabaseWriter create(Path file) {
         try {
-            // The file holds every secret of the cluster.
+            // The file contains all of the cluster's secrets.
             return new DatabaseWriter(
                     file,
                     FileChannel.open(

@@ -18,7 +18,7 @@ final class Layout {
     static final int META = 0x04;
     static final int FREELIST = 0x10;
 
-    /** Flag of a leaf's element whose value is a bucket. */
+    /** Marks a leaf element whose value is a bucket. */
     static final int IS_BUCKET = 0x01;
 
     /** A freelist with this many entries or more stores its count in its first word. */

@@ -17,7 +17,7 @@ record Meta(int pageSize, long root, long sequence, long freelist, long pages, l
     private static final long FNV_START = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
-    /** The whole page, with its header. */
+    /** Returns the whole page, including its header. */
     byte[] toPage(long id) {
         byte[] page = new byte[pageSize];
         ByteBuffer out = ByteBuffer.wrap(page).order(ByteOrder.LITTLE_ENDIAN);
@@ -28,7 +28,11 @@ record Meta(int pageSize, long root, long sequence, long freelist, long pages, l
         return page;
     }
 
-    /** @param page its first {@link #BYTES} bytes at least; empty when they are no valid meta page */
+    /**
+     * Returns empty if the bytes are not a valid meta page.
+     *
+     * @param page at least the first {@link #BYTES} bytes of the page
+     */
     static Optional<Meta> read(byte[] page) {
         ByteBuffer in = ByteBuffer.wrap(page).order(ByteOrder.LITTLE_ENDIAN);
         boolean isMeta = in.getShort(Layout.FLAGS_AT) == Layout.META;

@@ -34,7 +34,7 @@ final class PageSink {
         return pageSize;
     }
 
-    /** The first id not yet given out. */
+    /** Returns the first unallocated page ID. */
     long nextPage() {
         return nextPage;
     }
@@ -77,7 +77,7 @@ final class PageSink {
         return end(data, bytes);
     }
 
-    /** A freelist without any page: a file written afresh has no holes. */
+    /** Writes an empty freelist, because a newly written file has no free pages. */
     long emptyFreelist() throws IOException {
         long bytes = begin(Layout.FREELIST, 0, Layout.HEADER);
         return end(Layout.HEADER, bytes);

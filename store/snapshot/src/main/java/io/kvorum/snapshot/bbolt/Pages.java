@@ -16,7 +16,7 @@ final class Pages {
     private final FileChannel channel;
     private final Meta meta;
 
-    /** @param lengthBytes how much of the file belongs to the database, without a trailer */
+    /** @param lengthBytes the length of the database in the file, excluding any trailer */
     Pages(Path file, FileChannel channel, long lengthBytes) throws IOException {
         this.file = file;
         this.channel = channel;
@@ -73,7 +73,7 @@ final class Pages {
     /** @param seen collects the IDs of the pages read; a page that is referenced twice is corruption */
     Node node(long id, BitSet seen) {
         try {
-            // Most nodes are one page: it is read at once, not its header first.
+            // Most nodes fit in one page, so the whole page is read instead of only its header.
             byte[] first = read(at(id), meta.pageSize());
             Extent extent = extent(id, ByteBuffer.wrap(first).order(ByteOrder.LITTLE_ENDIAN));
             see(extent, seen);
@@ -88,7 +88,7 @@ final class Pages {
         }
     }
 
-    /** Reads the list of free pages through and marks it and them as seen. */
+    /** Reads the freelist, and marks its own pages and the free pages as seen. */
     void freelist(BitSet seen) {
         Extent extent = freelistExtent();
         see(extent, seen);
@@ -198,7 +198,7 @@ final class Pages {
         return target.array();
     }
 
-    /** @param position in the file of the target's first byte, whatever its own position is */
+    /** @param position the file offset that corresponds to index 0 of the target, regardless of the buffer's position */
     private void read(long position, ByteBuffer target) throws IOException {
         while (target.hasRemaining()) {
             if (channel.read(target, position + target.position()) < 0) {

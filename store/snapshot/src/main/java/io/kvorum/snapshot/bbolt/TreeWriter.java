@@ -68,7 +68,7 @@ final class TreeWriter {
         }
         List<Child> branch = branches.get(level);
         if (branch.size() > 2 && Child.bytes(branch) + child.bytes() > sink.pageSize()) {
-            // One stays behind, so that the level's last page never has a single child.
+            // One child is held back, so that the last page of the level never has a single child.
             Child kept = branch.removeLast();
             Child written = flush(branch);
             branch.add(kept);

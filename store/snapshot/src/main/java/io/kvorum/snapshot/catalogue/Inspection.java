@@ -44,7 +44,7 @@ public record Inspection(
     private static final String OTHER_KINDS = "other kinds";
 
     private static final Bytes SYSTEM_NAMESPACE = Bytes.utf8("/registry/namespaces/kube-system");
-    /** In JSON and in protobuf alike; no other UUID is in a namespace. */
+    /** Matches the UID in both JSON and protobuf; a Namespace object contains no other UUID. */
     private static final Pattern UID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private static final Bytes BOOTSTRAP = Bytes.utf8("/bootstrap/");

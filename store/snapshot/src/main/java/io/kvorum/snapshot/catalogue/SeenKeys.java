@@ -13,7 +13,7 @@ final class SeenKeys {
 
     private final int maxSlots;
     private long[] slots = new long[LEAST_SLOTS];
-    /** Slots that are not free; those of removed keys are won back when the table is full. */
+    /** The number of occupied slots. The slots of removed keys are reclaimed when the table is full. */
     private int used;
 
     private int alive;
@@ -28,7 +28,7 @@ final class SeenKeys {
         this.maxSlots = maxSlots;
     }
 
-    /** @return whether it was not there */
+    /** @return true if the key was not present */
     boolean add(Bytes key) {
         return add(hash(key));
     }
@@ -53,7 +53,7 @@ final class SeenKeys {
         return true;
     }
 
-    /** @return whether it was there */
+    /** @return true if the key was present */
     boolean remove(Bytes key) {
         long hash = hash(key);
         int at = slotOf(hash);
@@ -90,7 +90,7 @@ final class SeenKeys {
         }
     }
 
-    /** FNV-1a with a finish that spreads its low bits; never one of the marks. */
+    /** Computes FNV-1a with a final step that mixes the low bits. Never returns a reserved marker value. */
     private static long hash(Bytes key) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < key.length(); i++) {

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class SnapshotCatalogue {
     private final Path path;
     private final CatalogueDirectory directory;
-    /** Held across the disk's work: two saves at a time would only slow each other down. */
+    /** Held during disk I/O, because concurrent saves would only slow each other down. */
     private final ReentrantLock saving = new ReentrantLock();
 
     public SnapshotCatalogue(Path directory) {
@@ -159,7 +159,7 @@ public final class SnapshotCatalogue {
         return list().stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
-    /** @return whether it was there */
+    /** @return true if the snapshot existed */
     public boolean delete(SnapshotName name) {
         if (named(name).isEmpty()) {
             return false;

@@ -12,7 +12,7 @@ public record SnapshotName(String text) implements Comparable<SnapshotName> {
     private static final Pattern TIMED = Pattern.compile(".*-(\\d{1,11})(\\.zip)?");
     private static final int MAX_BYTES = 240;
 
-    /** @throws IllegalArgumentException when no file may be called so */
+    /** @throws IllegalArgumentException if the name is not a valid file name */
     public SnapshotName {
         if (text.isEmpty()
                 || text.startsWith(".")

@@ -92,7 +92,7 @@ final class ZipArchive {
         }
     }
 
-    /** The file holds every secret of the cluster. */
+    /** Restricts access to the file, because it contains all of the cluster's secrets. */
     private static FileChannel secretFile(Path file) throws IOException {
         FileAttribute<Set<PosixFilePermission>> owner =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));

@@ -69,7 +69,7 @@ public final class SnapshotRestore {
                         snapshot, 0, size, "the record of revision %d is malformed: %s".formatted(at.main(), e));
             }
             newest[0] = at.main();
-            // Byte for byte: the members of two clusters restored from one file compare their hashes.
+            // Copied unchanged, because the members of two clusters restored from one file compare their hashes.
             state.put(Table.RECORDS, key, record);
         });
         return new Revision(newest[0]);

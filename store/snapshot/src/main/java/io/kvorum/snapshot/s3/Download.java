@@ -55,7 +55,7 @@ final class Download implements ResponseTransformer<GetObjectResponse, Long> {
         return done;
     }
 
-    /** A connection that breaks is tried again; a disk that is full is not. */
+    /** Distinguishes a broken connection, which is retried, from a full disk, which is not. */
     private static int read(InputStream in, byte[] buffer) {
         try {
             return in.read(buffer);

@@ -53,7 +53,7 @@ final class IncompleteUploads {
         }
     }
 
-    /** The first thousand: the rest is found the next time. */
+    /** Lists the first 1,000 uploads. The next run finds the rest. */
     private List<MultipartUpload> uploads(String beginning) {
         return client.listMultipartUploads(
                         request -> request.bucket(bucket).prefix(beginning).overrideConfiguration(deadline::limit))

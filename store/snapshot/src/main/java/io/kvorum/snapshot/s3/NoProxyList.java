@@ -81,7 +81,7 @@ final class NoProxyList {
                 : host -> host.name().equals(name) || host.name().endsWith("." + name);
     }
 
-    /** No name is looked up for it. */
+    /** Parses an IP address without a DNS lookup. */
     private static Optional<InetAddress> address(String text) {
         try {
             return Optional.of(InetAddress.ofLiteral(text));

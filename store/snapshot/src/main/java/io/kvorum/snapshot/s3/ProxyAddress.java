@@ -61,7 +61,7 @@ record ProxyAddress(Proxy.Type type, String host, int port, Optional<Credentials
                     ? new Credentials(decoded(text), "")
                     : new Credentials(decoded(text.substring(0, colon)), decoded(text.substring(colon + 1)));
         } catch (IllegalArgumentException e) {
-            // its message may hold a piece of the password
+            // the cause is omitted, because its message may contain part of the password
             throw unusable(source);
         }
     }

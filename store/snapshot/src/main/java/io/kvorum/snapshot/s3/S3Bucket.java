@@ -212,7 +212,7 @@ public final class S3Bucket implements AutoCloseable {
         try {
             Files.deleteIfExists(part);
         } catch (IOException e) {
-            // the next download writes over it
+            // the next download overwrites the file
         }
     }
 
@@ -235,7 +235,7 @@ public final class S3Bucket implements AutoCloseable {
         }
     }
 
-    /** The SDK wraps what its readers throw, more than once. */
+    /** Searches the chain of causes, because the SDK wraps its readers' exceptions more than once. */
     private static Optional<SnapshotDamaged> damage(SdkException failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .filter(SnapshotDamaged.class::isInstance)

@@ -16,13 +16,13 @@ import java.util.regex.Pattern;
  * CRON_TZ=Europe/Vienna} before it names another time zone. Immutable.
  */
 public sealed interface CronTimes {
-    /** The latest time at or before now. */
+    /** Returns the latest scheduled time at or before now. */
     Optional<Instant> last(Instant now);
 
-    /** The first time behind now. */
+    /** Returns the first scheduled time after now. */
     Optional<Instant> next(Instant now);
 
-    /** @throws IllegalArgumentException when the text is not understood */
+    /** @throws IllegalArgumentException if the text cannot be parsed */
     static CronTimes parse(String text, ZoneId zone) {
         String stripped = text.strip();
         Matcher zoned = Fields.ZONED.matcher(stripped);
@@ -44,7 +44,7 @@ public sealed interface CronTimes {
         }
     }
 
-    /** In whole seconds. */
+    /** Returns the interval in whole seconds. */
     private static Duration interval(String text) {
         Duration interval = GoDuration.read(text)
                 .orElseThrow(() -> new IllegalArgumentException("an interval is like 1h30m or 1.5h, not " + text));
@@ -56,7 +56,7 @@ public sealed interface CronTimes {
 
     /** Times by the clock on the wall. */
     record Fields(CronExpression expression, ZoneId zone) implements CronTimes {
-        /** As the library that K3s uses has it. */
+        /** The time zone prefix, as in the cron library that K3s uses. */
         private static final Pattern ZONED = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
 
         @Override

@@ -18,7 +18,7 @@ class DatabaseTest {
     private Path directory;
 
     @Test
-    void whatWasWrittenIsReadWhateverTheShapeOfItsTrees() {
+    void dataRoundTripsForAnyTreeShape() {
         for (int seed = 0; seed < 60; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             NavigableMap<Bytes, NavigableMap<Bytes, Bytes>> model = randomModel(random);
@@ -83,7 +83,7 @@ class DatabaseTest {
     }
 
     @Test
-    void leavesAreFilledToNineTenthsWhateverTheSizeOfTheValues() throws Exception {
+    void leavesAreFilledToNinetyPercentForAnyValueSize() throws Exception {
         for (int valueBytes : new int[] {10, 100, 700, 1500, 2100, 3000, 5000, 9000}) {
             Path file = directory.resolve("filled-" + valueBytes);
             int entries = 20_000_000 / (valueBytes + 50);
@@ -142,7 +142,7 @@ class DatabaseTest {
     }
 
     @Test
-    void metasThatPointAnywhereDoNoHarm() throws Exception {
+    void metaPagesWithInvalidPointersAreHandledSafely() throws Exception {
         Path file = directory.resolve("a");
         write(file, randomModel(new SplittableRandom(9)));
         byte[] whole = Files.readAllBytes(file);

@@ -20,7 +20,7 @@ class KillTest {
     private Path base;
 
     @Test
-    void whatIsListedAfterAKillIsWholeAndTheNextSaveTidiesUp() throws Exception {
+    void snapshotsListedAfterAKillAreCompleteAndTheNextSaveCleansUp() throws Exception {
         var random = new SplittableRandom(5);
         Path directory = base.resolve("snapshots");
         var catalogue = new SnapshotCatalogue(directory);

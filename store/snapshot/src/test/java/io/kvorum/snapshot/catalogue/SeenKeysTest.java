@@ -9,7 +9,7 @@ final class SeenKeysTest {
     private final SeenKeys seen = new SeenKeys(1 << 12);
 
     @Test
-    void aKeyIsNewOnceUntilItIsRemoved() {
+    void keyIsReportedAsNewOnlyOnceUntilRemoved() {
         assertThat(seen.add(key(1))).isTrue();
         assertThat(seen.add(key(1))).isFalse();
         assertThat(seen.remove(key(1))).isTrue();

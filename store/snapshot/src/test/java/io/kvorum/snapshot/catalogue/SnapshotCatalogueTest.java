@@ -38,7 +38,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aSavedSnapshotIsNamedAsK3sNamesItAndReadableByItsOwnerAlone() throws Exception {
+    void savedSnapshotHasAK3sStyleNameAndIsReadableOnlyByItsOwner() throws Exception {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
 
         assertThat(saved.name().text()).isEqualTo("etcd-snapshot-h1-" + NOON.getEpochSecond());
@@ -68,7 +68,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void twoSnapshotsInOneSecondBothStay() {
+    void twoSnapshotsInTheSameSecondAreBothKept() {
         save("on-demand", NOON, false);
         save("on-demand", NOON, false);
 
@@ -76,7 +76,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aCompressedSnapshotHoldsTheSame() {
+    void compressedSnapshotHasTheSameContent() {
         SavedSnapshot plain = save("etcd-snapshot", NOON, false);
         SavedSnapshot zip = save("etcd-snapshot", NOON, true);
 
@@ -87,7 +87,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aContentThatFailsLeavesNothingBehind() {
+    void failureWhileWritingContentLeavesNoFiles() {
         SnapshotContent broken = (bucket, visitor) -> {
             throw new IllegalStateException("broken");
         };
@@ -137,7 +137,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void pruningKeepsTheNewestOfItsPrefixAlone() {
+    void pruningKeepsTheNewestAndAffectsOnlyItsPrefix() {
         for (int i = 0; i < 4; i++) {
             save("etcd-snapshot", NOON.plusSeconds(i), false);
             save("on-demand", NOON.plusSeconds(i), false);
@@ -196,7 +196,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aFileWithoutParticularsIsListedToo() throws Exception {
+    void fileWithoutMetadataIsAlsoListed() throws Exception {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
         Files.copy(saved.file(), directory.resolve("from-elsewhere-1770638400"));
         Files.writeString(base.resolve(".metadata/from-elsewhere-1770638400"), "no JSON");
@@ -207,7 +207,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aNamePartOrADateMeansTheNewestThatFits() {
+    void partialNameOrDateSelectsTheNewestMatch() {
         SavedSnapshot early = save("etcd-snapshot", NOON.minusSeconds(3600), false);
         SavedSnapshot late = save("etcd-snapshot", NOON, false);
         save("etcd-snapshot", NOON.plusSeconds(86_400), false);

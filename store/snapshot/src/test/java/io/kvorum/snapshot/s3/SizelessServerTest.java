@@ -91,7 +91,7 @@ class SizelessServerTest {
     }
 
     @Test
-    void whatArrivedOtherwiseIsFoundOutAllTheSame() throws IOException {
+    void alteredContentIsDetectedEvenWithoutASize() throws IOException {
         Path file = Files.writeString(directory.resolve("sent"), "a snapshot");
         var saved = new SavedSnapshot(NAME, file, Files.size(file), Instant.EPOCH, Optional.empty());
         server.removeContext("/");

@@ -21,7 +21,7 @@ class SnapshotScheduleTest {
     private final Semaphore taken = new Semaphore(0);
 
     @Test
-    void fieldsNamesAndIntervalsAreUnderstood() {
+    void fieldsNamesAndIntervalsAreParsed() {
         assertThat(CronTimes.parse("0 */6 * * *", ZoneOffset.UTC).next(NOON))
                 .contains(Instant.parse("2026-02-09T18:00:00Z"));
         assertThat(CronTimes.parse("0 */12 * * *", ZoneOffset.UTC).last(NOON))
@@ -60,7 +60,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void manyMissedTimesAreCaughtUpByOneSnapshot() throws Exception {
+    void manyMissedRunsTriggerOneCatchUpSnapshot() throws Exception {
         try (var _ = schedule("@hourly", Optional.of(NOON.minusSeconds(90_000)))) {
             assertThat(taken.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
             assertThat(taken.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
@@ -68,7 +68,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void nothingIsCaughtUpWhenTheLastTimeWasKept() throws Exception {
+    void noCatchUpSnapshotIsTakenIfTheLastRunWasNotMissed() throws Exception {
         try (var _ = schedule("@hourly", Optional.of(NOON.minusSeconds(30)))) {
             assertThat(taken.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
         }

@@ -29,7 +29,7 @@ public interface Dialect extends AutoCloseable {
     /** Starts a transaction that holds the write lock across all servers. Rows get consecutive IDs in it, so there are no gaps. */
     void beginWriting(Connection connection) throws SQLException;
 
-    /** Before the commit of a transaction that has added rows; {@code newest} is the last one's id. */
+    /** Runs before the commit of a transaction that added rows. {@code newest} is the ID of the last row. */
     default void added(Connection connection, long newest) throws SQLException {}
 
     /** Leaves the database in a clean state for other programs, after the writing connection's last transaction. */

@@ -41,7 +41,7 @@ record MySqlAddress(
         if (text.isEmpty()) {
             text = hasTlsFiles ? "root@tcp(127.0.0.1)/" : "root@unix(" + DEFAULT_SOCKET + ")/";
         }
-        // the last ones: there may be others in a password or in a socket's name
+        // searches after the last '@', because a password or socket name may contain these delimiters too
         int query = text.indexOf('?', Math.max(text.lastIndexOf('@'), 0));
         String address = query < 0 ? text : text.substring(0, query);
         int bracket = address.lastIndexOf(')');

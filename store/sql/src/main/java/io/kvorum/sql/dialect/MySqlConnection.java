@@ -73,7 +73,7 @@ final class MySqlConnection implements InvocationHandler {
         } catch (R2dbcException e) {
             throw translated(e);
         } catch (RuntimeException e) {
-            // time is up, or the connection broke
+            // the call timed out, or the connection broke
             throw new SQLException("the database did not respond: " + e.getMessage(), BROKEN, e);
         }
     }
@@ -228,7 +228,7 @@ final class MySqlConnection implements InvocationHandler {
             return statement;
         }
 
-        /** @param before how many parameters the statement has before these */
+        /** @param before the number of statement parameters that precede these */
         private static void bind(MariadbStatement statement, int before, Map<Integer, @Nullable Object> parameters) {
             parameters.forEach((place, value) -> {
                 if (value == null) {
@@ -239,7 +239,7 @@ final class MySqlConnection implements InvocationHandler {
             });
         }
 
-        /** Only for an {@code INSERT} that ends in the parameters of one row: all rows go into one statement. */
+        /** Sends all rows in one statement. Supports only an {@code INSERT} that ends with the parameters of one row. */
         private int[] executeBatch() throws SQLException {
             int[] counts = new int[batch.size()];
             Arrays.fill(counts, Statement.SUCCESS_NO_INFO);

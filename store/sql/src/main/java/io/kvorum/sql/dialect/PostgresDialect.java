@@ -188,7 +188,7 @@ public final class PostgresDialect implements Dialect {
                 Statement statement = connection.createStatement()) {
             boolean ignored = statement.execute("CREATE DATABASE \"" + name.replace("\"", "\"\"") + "\"");
         } catch (SQLException e) {
-            // Another server was quicker.
+            // Another server may have created the database first.
             if (!DATABASE_EXISTS.equals(e.getSQLState()) && failure(e) != Failure.CONFLICT) {
                 throw e;
             }
@@ -207,7 +207,7 @@ public final class PostgresDialect implements Dialect {
         call(connection, "SELECT pg_advisory_xact_lock(?)", WRITER);
     }
 
-    /** K3s takes its ids from the sequence. */
+    /** Advances the sequence, because K3s takes its row IDs from it. */
     @Override
     public void added(Connection connection, long newest) throws SQLException {
         ownWriter = connection.unwrap(PGConnection.class).getBackendPID();

@@ -25,7 +25,7 @@ public final class PostgresTls extends WrappedFactory {
     static final String CERTIFICATE = "sslcert";
     static final String KEY = "sslkey";
 
-    /** @param properties the connection's */
+    /** @param properties the connection properties */
     public PostgresTls(Properties properties) throws IOException, GeneralSecurityException {
         String certificate = properties.getProperty(CERTIFICATE);
         String key = properties.getProperty(KEY);

@@ -76,7 +76,10 @@ final class SqliteCheckpoints implements AutoCloseable {
         }
     }
 
-    /** Before each transaction of the connection that writes. */
+    /**
+     * Adjusts the checkpoint limit and periodically triggers a check of the log size. Call before each transaction of the writing
+     * connection.
+     */
     void beforeWriting(Connection connection) throws SQLException {
         if (isNearlyDone || isLimitLow) {
             isLimitLow = isNearlyDone;
@@ -120,7 +123,7 @@ final class SqliteCheckpoints implements AutoCloseable {
         return !isClosed;
     }
 
-    /** @return whether the log is long, and nearly all of it in the file now */
+    /** @return true if the log reached the checkpoint size and is now almost fully checkpointed */
     private boolean look(Statement statement) throws SQLException, IOException {
         int due = dueBytes / pageBytes(statement);
         Progress progress = checkpoint(statement, "NOOP");
@@ -153,7 +156,7 @@ final class SqliteCheckpoints implements AutoCloseable {
         }
     }
 
-    /** After the last transaction. */
+    /** Stops the checkpoint thread. Call after the last transaction. */
     @Override
     public void close() {
         isClosed = true;

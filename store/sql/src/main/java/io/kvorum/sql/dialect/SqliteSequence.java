@@ -22,13 +22,13 @@ public final class SqliteSequence {
         }
     }
 
-    /** Puts it back to the last row's id. */
+    /** Resets the counter to the ID of the last row. */
     void settle(Connection connection, long newest) throws SQLException {
         reserved = 0;
         set(connection, newest, newest);
     }
 
-    /** Unless K3s has counted farther. */
+    /** Sets the counter, unless K3s has advanced it further. */
     private static void set(Connection connection, long newest, long count) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(
                 "UPDATE sqlite_sequence SET seq = ? WHERE name = 'kine' AND seq BETWEEN ? AND ?")) {

@@ -56,7 +56,7 @@ final class SqliteWal implements AutoCloseable {
             if (content == null) {
                 content = AsynchronousFileChannel.open(database, StandardOpenOption.READ);
             }
-            // SQLite, too, follows a link to the database
+            // resolves symbolic links to the database, as SQLite does
             Path file = Path.of(database.toRealPath() + "-wal");
             Object found = keyOf(file);
             if (found == null || !found.equals(key)) {
@@ -171,7 +171,7 @@ final class SqliteWal implements AutoCloseable {
         }
     }
 
-    /** Once SQLite's connections are closed. */
+    /** Must be called after the SQLite connections are closed. */
     @Override
     public void close() {
         opening.lock();

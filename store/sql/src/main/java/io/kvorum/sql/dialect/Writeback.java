@@ -48,7 +48,7 @@ final class Writeback implements AutoCloseable {
                 linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
     }
 
-    /** @param bytes how long the file is */
+    /** @param bytes the file size */
     void write(long bytes) {
         try {
             for (long at = 0; at < bytes; at += PIECE_BYTES) {

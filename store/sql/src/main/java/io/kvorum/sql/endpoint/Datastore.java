@@ -52,7 +52,7 @@ public sealed interface Datastore {
                 if (endpoint.isEmpty() || endpoint.equals("sqlite")) {
                     yield Optional.of(defaultIn(serverDirectory));
                 }
-                // without the text: where a scheme is misspelt, a password may follow
+                // omits the endpoint, because a password may follow a misspelled scheme
                 throw new OperatorError(
                         "--datastore-endpoint: unsupported datastore; use postgres://USER:PASSWORD@HOST:5432/DATABASE, "
                                 + "mysql://USER:PASSWORD@tcp(HOST:3306)/DATABASE, sqlite://FILE or the https:// endpoints of an "

@@ -23,7 +23,7 @@ public record CompactedRows(long term, long behind, long upTo, long left, List<L
 
     public static CompactedRows next(KineTable table) throws SQLException {
         MetadataTables facts = new MetadataTables(table);
-        long term = facts.read(Fact.TERM); // first, so that the others are never from before it
+        long term = facts.read(Fact.TERM); // read first, so that the other values are never from an earlier term
         long behind = facts.read(Fact.SWEPT);
         // the row at the compacted revision itself can still be requested, even if it is a deletion
         long last = table.compacted() - 1;

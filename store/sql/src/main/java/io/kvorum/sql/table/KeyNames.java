@@ -17,7 +17,7 @@ final class KeyNames {
     /** The row that stores the compaction revision. */
     static final String COMPACTED = "compact_rev_key";
 
-    /** Rows that K3s puts where an id is missing. */
+    /** The name prefix of the rows that K3s inserts for missing IDs. */
     static final String GAP = "gap-";
 
     private static final char FIRST = '\u0001';
@@ -47,7 +47,7 @@ final class KeyNames {
         return name;
     }
 
-    /** Null when no such key can be in the table. */
+    /** Returns the key's name, or null if the table cannot store the key. */
     @Nullable
     String find(Key key) {
         String name = text(key.bytes());

@@ -73,7 +73,7 @@ public final class KineTable {
         this(connection, dialect, new PageCounts());
     }
 
-    /** @param pageCounts shared by all that read pages */
+    /** @param pageCounts the cache of range counts, shared by all readers of pages */
     KineTable(Connection connection, Dialect dialect, PageCounts pageCounts) {
         this.pageCounts = pageCounts;
         this.connection = connection;
@@ -94,14 +94,14 @@ public final class KineTable {
         return number("SELECT MAX(prev_revision) FROM kine WHERE name = 'compact_rev_key'");
     }
 
-    /** The last change of the key up to a revision, which may be its deletion; null when there is none. */
+    /** Returns the key's last change up to a revision, which may be a deletion, or null if there is none. */
     @Nullable
     Row last(Key key, long upTo) throws SQLException {
         String name = names.find(key);
         if (name == null || KeyNames.isReserved(name)) {
             return null;
         }
-        // a key's rows have their ids in the order of those that they replace
+        // ordering a key's rows by prev_revision also orders them by ID
         PreparedStatement statement = prepared("SELECT " + COLUMNS
                 + " FROM kine kv WHERE kv.name = ? AND kv.id <= ? ORDER BY kv.prev_revision DESC LIMIT 1");
         statement.setString(1, name);
@@ -111,7 +111,7 @@ public final class KineTable {
         }
     }
 
-    /** The last changes of keys, in no order. */
+    /** Returns the last change of each key, in no particular order. */
     List<Row> last(Collection<Key> keys) throws SQLException {
         List<String> wanted = new ArrayList<>();
         for (Key key : keys) {
@@ -129,7 +129,8 @@ public final class KineTable {
 
     /** Uses one lookup in the unique index per name, regardless of its number of rows. */
     private void readLast(List<String> wanted, List<Row> rows) throws SQLException {
-        // by powers of two, so that few statements are prepared; nothing has the name null
+        // rounds up to a power of two, so that few statements are prepared; unused parameters are null, which matches
+        // no row
         int places = Integer.highestOneBit(2 * wanted.size() - 1);
         String question = dialect.partOfUnion(
                 "SELECT " + COLUMNS + " FROM kine kv WHERE kv.name = ? ORDER BY kv.prev_revision DESC LIMIT 1");
@@ -232,7 +233,7 @@ public final class KineTable {
         return true;
     }
 
-    /** In the order of keys. */
+    /** Returns the rows that are current at a revision, ordered by key. */
     public List<Row> standing(KeyRange range, long at, long most) throws SQLException {
         return standing(range, at, most, COLUMNS);
     }
@@ -379,7 +380,8 @@ public final class KineTable {
         try {
             statement.executeBatch();
         } catch (BatchUpdateException e) {
-            // PostgreSQL's driver repeats the row's value in this one's message, which clients and the log would get
+            // the PostgreSQL driver includes the row's value in this exception's message, which would reach clients
+            // and the log
             throw e.getCause() instanceof SQLException cause ? cause : e;
         }
     }
@@ -425,7 +427,7 @@ public final class KineTable {
         statement.executeUpdate();
     }
 
-    /** The key of a row, if the row is still the key's last one and no deletion. */
+    /** Returns the row's key, or null if the row was replaced or is a deletion. */
     public @Nullable Key standingAt(long id) throws SQLException {
         PreparedStatement statement = prepared(
                 "SELECT kv.name FROM kine kv WHERE kv.id = ? AND kv.deleted = 0"

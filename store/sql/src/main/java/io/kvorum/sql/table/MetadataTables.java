@@ -39,7 +39,7 @@ public final class MetadataTables {
         TIMED
     }
 
-    /** Zero when it was never written. */
+    /** Returns 0 if the value was never written. */
     public long read(Fact fact) throws SQLException {
         Long number = known.get(fact);
         if (number == null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingRows {
     private final KineTable table;
-    /** Null for a key that has no row. */
+    /** The last row of each key; null for a key that has no row. */
     private final Map<Key, @Nullable Row> last = new HashMap<>();
 
     private final List<Row> pending = new ArrayList<>();
@@ -25,7 +25,7 @@ public final class PendingRows {
         this.table = table;
     }
 
-    /** Reads together what would else be read key by key. Before anything is added. */
+    /** Prefetches the last rows of the keys in batches. Call before adding any row. */
     public void readAhead(Set<Key> keys) throws SQLException {
         for (Key key : keys) {
             last.put(key, null);
@@ -35,7 +35,7 @@ public final class PendingRows {
         }
     }
 
-    /** The last change of the key, which may be its deletion; null when there is none. */
+    /** Returns the key's last change, which may be a deletion, or null if there is none. */
     @Nullable
     Row last(Key key) throws SQLException {
         if (!last.containsKey(key)) {
@@ -54,7 +54,7 @@ public final class PendingRows {
         last.put(row.key(), row);
     }
 
-    /** The table, with every row in it that was added. */
+    /** Inserts the buffered rows and returns the table. */
     public KineTable inserted() throws SQLException {
         if (!pending.isEmpty()) {
             table.insert(pending);
@@ -63,7 +63,7 @@ public final class PendingRows {
         return table;
     }
 
-    /** After rows were removed from the table. */
+    /** Clears the cache of last rows. Call after deleting rows from the table. */
     public void forgetLast() {
         last.clear();
     }

@@ -21,7 +21,7 @@ public record SeenChange(long revision, int checksum) {
         return new SeenChange(row.id(), (int) checksum.getValue());
     }
 
-    /** Empty for what {@link #toString} did not write. */
+    /** Returns empty if the text is not in the format of {@link #toString}. */
     public static Optional<SeenChange> parse(String text) {
         Matcher found = TEXT.matcher(text);
         return found.matches()

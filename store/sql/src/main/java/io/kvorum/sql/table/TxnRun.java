@@ -111,7 +111,7 @@ public final class TxnRun {
         return last == null || last.isDeletion() ? null : last;
     }
 
-    /** The key's last row from before this transaction. */
+    /** Returns the key's last row before this transaction. */
     private @Nullable Row last(Key key) throws SQLException {
         if (!before.containsKey(key)) {
             Row row = rows.last(key);

@@ -30,7 +30,7 @@ class AddressesTest {
         "postgres://u@h,                               h,            u,        '',       kubernetes",
         "postgres://u:p@h/,                            h,            u,        p,        kubernetes",
     })
-    void ofPostgres(String text, String hosts, String user, String password, String database) {
+    void parsesPostgresAddresses(String text, String hosts, String user, String password, String database) {
         PostgresAddress address = postgres(text);
 
         assertThat(address.hosts()).isEqualTo(hosts);
@@ -48,7 +48,7 @@ class AddressesTest {
         "mysql://tcp(h:3306)/db,               h,         3306, root, '',      db",
         "mysql://u:p@tcp([::1]:3306)/db,       [::1],     3306, u,    p,       db",
     })
-    void ofMySql(String text, String host, int port, String user, String password, String database) {
+    void parsesMySqlAddresses(String text, String host, int port, String user, String password, String database) {
         MySqlAddress address = mySql(text);
 
         assertThat(address.host()).isEqualTo(host);
@@ -58,7 +58,7 @@ class AddressesTest {
     }
 
     @Test
-    void ofMySqlWithoutAnythingTheLocalSocketIsMeantAndWithFilesForTlsThisHost() {
+    void emptyMySqlAddressMeansTheLocalSocketOrLocalhostWithTlsFiles() {
         MySqlAddress local = mySql("mysql://");
         MySqlAddress encrypted = MySqlAddress.of(new Endpoint("mysql://"), true);
 

@@ -106,7 +106,7 @@ class SqliteCheckpointsTest {
     }
 
     @Test
-    void aLogWhosePagesTheDiskHasLostStaysForTheNextStart() throws SQLException {
+    void walIsKeptForTheNextStartIfTheDiskLostItsPages() throws SQLException {
         isDiskBroken = true;
         writeLongLog();
         await(() -> syncs.get() > 0);

@@ -55,7 +55,7 @@ class SqliteWalTest {
     }
 
     @Test
-    void aThreadThatIsInterruptedSyncsAllTheSame() throws IOException {
+    void interruptedThreadStillSyncs() throws IOException {
         log.open();
         Thread.currentThread().interrupt();
         try {
@@ -93,7 +93,7 @@ class SqliteWalTest {
     }
 
     @Test
-    void aSyncThatFailedIsNotFollowedByOneThatSucceeds() throws IOException {
+    void allSyncsFailAfterAFailedSync() throws IOException {
         Files.delete(file);
         Files.createSymbolicLink(file, Path.of("/dev/null")); // which cannot be synced
         log.open();
@@ -118,7 +118,7 @@ class SqliteWalTest {
     }
 
     @Test
-    void aFileThatCouldNotBeOpenedHasLostNothing() throws IOException {
+    void failureToOpenAFileIsNotTreatedAsDataLoss() throws IOException {
         Files.delete(file);
         Files.createSymbolicLink(file, file); // which cannot be opened
         assertThatThrownBy(log::open).isInstanceOf(IOException.class).hasMessageContaining("state.db-wal");
@@ -132,7 +132,7 @@ class SqliteWalTest {
 
     /** Simulates a process at its open file limit. */
     @Test
-    void aCheckpointNeedsNoFileThatIsNotOpenYet() throws IOException {
+    void checkpointOpensNoAdditionalFiles() throws IOException {
         log.open();
         Files.delete(database);
 

@@ -16,7 +16,7 @@ class DatastoreTest {
     }
 
     @Test
-    void withoutAnEndpointItIsK3sOwnFile() {
+    void endpointDefaultsToTheK3sSqliteFile() {
         Datastore own = new Datastore.Sqlite(SERVER.resolve("db/state.db"), Map.of());
 
         assertThat(parse("")).isEqualTo(own);
@@ -34,7 +34,7 @@ class DatastoreTest {
     }
 
     @Test
-    void serversKeepTheirAddressAndHideIt() {
+    void databaseServerAddressIsKeptButNotPrinted() {
         Datastore postgres = parse("postgres://k3s:secret@db:5432/kubernetes");
 
         assertThat(postgres).isInstanceOf(Datastore.PostgreSql.class);
@@ -44,7 +44,7 @@ class DatastoreTest {
     }
 
     @Test
-    void addressesOfAnEtcdAreLeftToOthers() {
+    void etcdEndpointsAreNotHandledAsSql() {
         assertThat(Datastore.parse(new DatastoreFlags("https://a:2379,https://b:2379", "", "", ""), SERVER))
                 .isEmpty();
     }

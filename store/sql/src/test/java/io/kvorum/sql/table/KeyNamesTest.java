@@ -19,7 +19,7 @@ class KeyNamesTest {
 
     /** Bounds are any bytes, names are text: a range of names holds just the names whose keys are in the range of keys. */
     @Test
-    void aRangeOfNamesIsTheRangeOfKeys() {
+    void nameRangeMatchesTheKeyRange() {
         for (long seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);
             KeyRange range = new KeyRange(bound(random), random.nextInt(8) == 0 ? null : bound(random));

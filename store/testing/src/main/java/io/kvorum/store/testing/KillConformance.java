@@ -54,7 +54,7 @@ public abstract class KillConformance {
         }
     }
 
-    /** Lines such as {@code k3 17 204}: key, value, revision. */
+    /** Checks a line such as {@code k3 17 204}: key, value, revision. */
     private static void check(String line, StoreCalls calls) {
         String[] words = line.split(" ");
         Revision at = new Revision(Long.parseLong(words[2]));

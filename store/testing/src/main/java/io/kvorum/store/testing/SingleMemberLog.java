@@ -142,12 +142,12 @@ public class SingleMemberLog implements ReplicatedLog {
 
     @Override
     public void resetToSelf(Duration deadline) {
-        // It is the only voter already.
+        // This member is already the only voter.
     }
 
     @Override
     public void requestSnapshot() {
-        // There is no log to cut off.
+        // There is no log to truncate.
     }
 
     @Override

@@ -24,7 +24,7 @@ public interface StoreCalls {
     /** The timeout for expected events. */
     Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** The store that is called. */
+    /** Returns the store under test. */
     Store store();
 
     default Revision put(String key, String value) {
@@ -41,7 +41,7 @@ public interface StoreCalls {
                 .revision();
     }
 
-    /** A transaction without compares. */
+    /** Returns a transaction without comparisons. */
     static Operation.Txn txn(Operation... operations) {
         return new Operation.Txn(List.of(), List.of(operations), List.of());
     }
@@ -69,7 +69,7 @@ public interface StoreCalls {
                 .toList();
     }
 
-    /** @param start the first revision to see; 0 means what happens from now on */
+    /** @param start the first revision to watch; 0 watches only future changes */
     default WatchStream watch(String prefix, long start) {
         return store().watch(new WatchRequest(KeyRange.prefix(Key.of(prefix)), new Revision(start), true));
     }
@@ -89,7 +89,7 @@ public interface StoreCalls {
         return seen;
     }
 
-    /** For example {@code 4 a/1=y was x}: revision, key, value and the value before. */
+    /** Formats an event as revision, key, value and previous value, for example {@code 4 a/1=y was x}. */
     static String text(Event event) {
         String previous =
                 event.previous() == null ? "" : " was " + event.previous().value();

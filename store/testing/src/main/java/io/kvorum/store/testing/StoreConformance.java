@@ -206,7 +206,7 @@ public abstract class StoreConformance extends StoreFixture {
         Fence fence = told.get(5, TimeUnit.SECONDS);
 
         assertThat(store().leaderlessSince()).isEmpty();
-        // an election may have written something too
+        // a leader election may also have written to the store
         Revision before = store().readBarrier();
         assertThat(put("a", "1", fence)).isEqualTo(before.next());
         restart();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class StoreFixture implements StoreCalls {
     private Store store;
 
-    /** Opens the store of this test: empty at first, later with all that was written before it was closed. */
+    /** Opens this test's store. It is empty at first and keeps its data when reopened. */
     protected abstract Store open();
 
     /** The maximum number of operations in a transaction. */

@@ -210,7 +210,7 @@ public abstract class WatchConformance extends StoreFixture {
                     seen.addAll(batch.get().events());
                 }
                 if (random.nextInt(10) == 0) {
-                    // Falls behind for a while.
+                    // Simulates a slow watcher.
                     LockSupport.parkNanos(random.nextInt(30_000_000));
                 }
             }

@@ -36,7 +36,7 @@ public final class MemberChannels implements AutoCloseable {
         return builder.build();
     }
 
-    /** Connections that are closed together. */
+    /** Opens a group of connections that are closed together. */
     public Bundle open(MemberLocation seat, int count) {
         List<ManagedChannel> channels = new ArrayList<>();
         for (int i = 0; i < count; i++) {

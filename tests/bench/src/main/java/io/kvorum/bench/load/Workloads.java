@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 
 /** The workloads. Stateless. */
 public final class Workloads {
-    /** Longer than any run, so that no expiry falls into a measurement. */
+    /** Longer than any run, so that no lease expires during a measurement. */
     static final long LEASE_SECONDS = 7200;
 
     private Workloads() {}

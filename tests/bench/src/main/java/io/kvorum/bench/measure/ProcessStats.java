@@ -15,7 +15,7 @@ public record ProcessStats(Path directory) {
         return new ProcessStats(Path.of("/proc/self"));
     }
 
-    /** User and system time of all threads. */
+    /** Returns the user and system CPU time of all threads. */
     public double cpuSeconds() {
         return cpuSeconds(read("stat"));
     }

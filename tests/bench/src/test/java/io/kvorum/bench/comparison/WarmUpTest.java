@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
     @Test
-    void aClusterIsWarmWhenTwoPassesInARowWereHardlyFaster() {
+    void clusterIsWarmAfterTwoConsecutivePassesWithLittleSpeedup() {
         assertThat(WarmUp.isSteady(List.of())).isFalse();
         assertThat(WarmUp.isSteady(passes(100, 105))).isFalse();
         assertThat(WarmUp.isSteady(passes(100, 105, 109))).isTrue();

@@ -61,7 +61,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void whatWasAppliedByTheClientMovesToTheServer() {
+    void clientSideApplyMigratesToServerSideApply() {
         server.apply(map("moved", "{one: '1', two: '2'}"));
 
         serverSide(map("moved", "{one: '1'}")).expectSuccess();
@@ -90,7 +90,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aDefinitionIsStoredAndItsResourceIsCleanlyAbsent() {
+    void crdCanBeCreatedListedAndDeleted() {
         server.apply("""
                 apiVersion: apiextensions.k8s.io/v1
                 kind: CustomResourceDefinition
@@ -123,7 +123,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aNodeAndAWorkloadAreDescribedWithWhatHappenedToThem() {
+    void describeShowsNodeAndWorkloadEvents() {
         server.kubectl("create", "deployment", "told", "--image=nginx", "--replicas=1");
 
         Await.until(
@@ -136,7 +136,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aPodIsFilledVisitedAndDrainedAway(@TempDir Path directory) throws IOException {
+    void podSupportsCopyServiceProxyAndDrain(@TempDir Path directory) throws IOException {
         Path page = Files.writeString(directory.resolve("page"), "fresh bread");
         server.kubectl("run", "shelf", "--image=busybox:1", "--port=80", "--expose", "--", "httpd", "-f", "-h", "/tmp");
         server.kubectl("wait", "--for=condition=Ready", "pod/shelf", "--timeout=60s");
@@ -181,7 +181,7 @@ class ApiBreadthTest {
 
     /** The file of the page about charts, on a server that has the archive. */
     @Test
-    void aHelmChartFollowsItsFile() throws IOException {
+    void helmReleaseTracksItsManifestFile() throws IOException {
         Path root = Lab.repository();
         Path data = lab.path("h1", "/var/lib/rancher/k3s/server");
         Path charts = Files.createDirectories(data.resolve("static/charts"));

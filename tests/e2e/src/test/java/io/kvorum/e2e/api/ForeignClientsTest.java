@@ -71,7 +71,7 @@ class ForeignClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"go", "node", "python"})
-    void aClientDoesWithItsDefaultsWhatItPromises(String language) throws Exception {
+    void clientWorksWithItsDefaultSettings(String language) throws Exception {
         Shell.Outcome outcome = CLIENTS.get(language).get();
         assumeTrue(outcome.exitCode() != SKIPPED, () -> outcome.err().strip());
         outcome.expectSuccess();

@@ -102,7 +102,7 @@ class JavaClientsTest {
 
     @ParameterizedTest
     @MethodSource("waysToSpeak")
-    void fabric8SeesWhatHappens(HttpClient.Factory http) throws Exception {
+    void fabric8ObservesChanges(HttpClient.Factory http) throws Exception {
         try (KubernetesClient client = fabric8(http)) {
             BlockingQueue<String> seen = new LinkedBlockingQueue<>();
             try (var informer = client.configMaps().inNamespace("default").inform(new ResourceEventHandler<>() {
@@ -139,7 +139,7 @@ class JavaClientsTest {
 
     @ParameterizedTest
     @MethodSource("waysToSpeak")
-    void fabric8WaitsForAPodAndTalksWithIt(HttpClient.Factory http) throws Exception {
+    void fabric8WaitsForAPodAndConnectsToIt(HttpClient.Factory http) throws Exception {
         try (KubernetesClient client = fabric8(http)) {
             Pod pod = client.resource(web("talks")).create();
             var running = client.pods().inNamespace("default").withName("talks");

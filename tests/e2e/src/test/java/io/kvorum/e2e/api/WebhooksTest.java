@@ -103,7 +103,7 @@ class WebhooksTest {
 
     @Test
     @Order(2)
-    void aDoorIsReadAndWrittenInEitherVersion() {
+    void customResourceIsReadAndWrittenInEitherVersion() {
         operator.register(client.getKubernetesSerialization().unmarshal(DOORS, CustomResourceDefinition.class));
         server.kubectl("wait", "--for=condition=Established", "crd/doors.example.com", "--timeout=30s");
         String door = "{apiVersion: example.com/v1beta1, kind: Door, metadata: {name: front}, width: 90cm}";
@@ -120,7 +120,7 @@ class WebhooksTest {
 
     @Test
     @Order(3)
-    void aWebhookThatIsSilentOrConfusedIsNamed() {
+    void errorNamesTheWebhookThatTimesOutOrReturnsInvalidJson() {
         operator.feel(Mood.SILENT);
         assertThat(server.tryKubectl("create", "configmap", "silent").err())
                 .contains("failed calling webhook \"label.doors.example\"", "no response within 2 s");
@@ -133,7 +133,7 @@ class WebhooksTest {
 
     @Test
     @Order(4)
-    void aWebhookThatIsGoneIsRemovedByTheCommandThatTheErrorNames() {
+    void unreachableWebhookIsRemovedByTheCommandInTheError() {
         operator.close();
         for (String sort : new String[] {"mutating", "validating"}) {
             String error = server.tryKubectl("create", "configmap", "orphan").err();

@@ -59,7 +59,7 @@ class DatastoresTest {
     }
 
     @Test
-    void whatIsAcknowledgedOnSqliteOutlivesAKillAndTheJoiningOfAnotherServer() {
+    void acknowledgedSqliteWritesSurviveAKillAndASecondServerJoining() {
         serve("h1");
         kubectl("h1", "create", "configmap", "kept", "--from-literal=a=1").expectSuccess();
         String revision = revision("h1", "kept");

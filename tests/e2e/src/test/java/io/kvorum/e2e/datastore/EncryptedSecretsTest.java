@@ -43,7 +43,7 @@ class EncryptedSecretsTest {
 
     @Test
     @Order(1)
-    void theStoreHoldsWhatKubernetesProvidersWrite() {
+    void storedSecretsUseTheKubernetesProviderFormat() {
         String stored = cluster.etcdctl("h1", "get", "/registry/secrets/default/bank", "--print-value-only");
 
         assertThat(stored).startsWith("k8s:enc:aescbc:v1:aescbckey:").doesNotContain(ENCODED);
@@ -56,7 +56,7 @@ class EncryptedSecretsTest {
 
     @Test
     @Order(2)
-    void aServerThatJoinsHasTheKeyAndAFreshProcessToo() {
+    void joiningAndRestartedServersHaveTheKey() {
         cluster.start(
                 "h2",
                 List.of(
@@ -81,7 +81,7 @@ class EncryptedSecretsTest {
 
     @Test
     @Order(3)
-    void theStoresMetricsAreReadFromElsewhereWhereTheyAreExposed() {
+    void storeMetricsAreReadableRemotelyWhenExposed() {
         assertThat(metrics("h1")).contains("etcd_server_has_leader");
         assertThat(metrics("h2")).isEmpty();
     }

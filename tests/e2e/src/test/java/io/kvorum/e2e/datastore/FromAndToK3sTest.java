@@ -72,7 +72,7 @@ class FromAndToK3sTest {
 
     @Test
     @Order(1)
-    void aSnapshotOfK3sAndItsTokenBecomeTheSameCluster() throws IOException {
+    void k3sSnapshotAndTokenRestoreTheSameCluster() throws IOException {
         String path = "/var/lib/rancher/etcd-snapshot-old-server-1770000000";
         assertThat(command("etcd-snapshot", "verify", path, "--token", k3s.token())
                         .expectSuccess())
@@ -92,7 +92,7 @@ class FromAndToK3sTest {
 
     @Test
     @Order(2)
-    void itsObjectsAreThereAndItsWorkRuns() {
+    void restoredClusterHasItsObjectsAndRunsItsWorkloads() {
         assertThat(cluster.kubectl("h1", "get", "configmap", "prices", "-n", "shop", "-o", "jsonpath={.data.tea}"))
                 .isEqualTo("3.20 €");
         assertThat(cluster.kubectl("h1", "get", "secret", "till", "-n", "shop", "-o", "jsonpath={.data.pin}"))
@@ -114,7 +114,7 @@ class FromAndToK3sTest {
 
     @Test
     @Order(3)
-    void itsPodsFindTheirDataAndItsVolumesGoWithTheirClaims() {
+    void restoredPodsKeepTheirDataAndVolumesAreDeletedWithTheirClaims() {
         assertThat(cluster.kubectl("h1", "exec", "deployment/web", "-n", "shop", "--", "cat", "/data/ledger"))
                 .isEqualTo("kept");
         Await.until(
@@ -151,7 +151,7 @@ class FromAndToK3sTest {
 
     @Test
     @Order(5)
-    void aSnapshotOfOursServesARealEtcdAndOpensWithTheTokenAlone() throws Exception {
+    void kvorumSnapshotRestoresInARealEtcdAndNeedsOnlyTheToken() throws Exception {
         // After the rotation, the bootstrap data is encrypted by Kvorum and not by K3s.
         command("token", "rotate", "--token", k3s.token(), "--new-token", NEW_PASSWORD)
                 .expectSuccess();

@@ -30,7 +30,7 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    void oneServerBecomesThreeAndFiveAndThreeAgain() {
+    void clusterScalesFromOneToThreeToFiveAndBackToThreeServers() {
         try (var witness = new ConsistencyChecker(lab, "growth", cluster.kubeconfig("h1"), List.of("h1"))) {
             for (String host : List.of("h2", "h3")) {
                 cluster.join(host, "h1");

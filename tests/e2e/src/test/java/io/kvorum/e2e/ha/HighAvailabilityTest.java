@@ -80,7 +80,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(2)
-    void theLeadersPowerCutStopsWritersForAMoment() {
+    void leaderPowerLossBlocksWritesOnlyBriefly() {
         String leader = cluster.leader(HOSTS);
         var read = new FreshRead(ConsistencyChecker.tls(cluster.kubeconfig("h1")), VIRTUAL_ADDRESS, 6443);
 
@@ -123,7 +123,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(4)
-    void aLeaderThatIsCutOffServesOldReadsWithAWarningAndComesBack() {
+    void partitionedLeaderServesStaleReadsWithAWarningAndRejoins() {
         String leader = cluster.leader(HOSTS);
 
         lab.cut(leader, othersThan(leader).toArray(String[]::new));
@@ -139,7 +139,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(5)
-    void aLeaderWhoseWordsAreLostIsReplaced() {
+    void leaderWhoseOutgoingMessagesAreDroppedIsReplaced() {
         String leader = cluster.leader(HOSTS);
 
         lab.mute(leader, othersThan(leader).toArray(String[]::new));

@@ -49,7 +49,7 @@ class LoadBalancerTest {
 
     @Test
     @Order(1)
-    void serversJoinThroughItAndAllBackEndsAreGreen() {
+    void serversJoinThroughTheLoadBalancerAndAllBackendsAreHealthy() {
         awaitAllGreen();
 
         cluster.pointAt("h1", balancer.address());

@@ -41,7 +41,7 @@ class MovedSiteTest {
 
     @Test
     @Order(1)
-    void oneServerComesBackAtAnotherAddress() {
+    void oneServerRecoversWithANewAddress() {
         lab.powerOff("h3");
 
         moveWhileOff("h3", 33);
@@ -68,7 +68,7 @@ class MovedSiteTest {
 
     @Test
     @Order(2)
-    void theWholeSiteComesBackAtOtherAddresses() {
+    void wholeSiteRecoversWithNewAddresses() {
         cluster.kubectl("h1", "create", "configmap", "moved");
         HOSTS.forEach(lab::powerOff);
 

@@ -69,7 +69,7 @@ final class InstallVariablesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
-    void whatAShellWouldActOnIsText(String shell) throws IOException {
+    void shellMetacharactersAreTreatedAsLiterals(String shell) throws IOException {
         assertThat(execStart(shell, "--kubelet-arg=eviction-hard=memory.available<100Mi"))
                 .isEqualTo("\"server\" \"--kubelet-arg=eviction-hard=memory.available<100Mi\"");
         assertThat(execStart(shell, "--node-label a=b;touch " + directory + "/made"))
@@ -81,7 +81,7 @@ final class InstallVariablesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
-    void whatSystemdWouldActOnIsEscaped(String shell) throws IOException {
+    void systemdSpecialCharactersAreEscaped(String shell) throws IOException {
         assertThat(execStart(shell, "--x a$HOME 'b%n\nc'")).isEqualTo("\"server\" \"--x\" \"a$$HOME\" \"b%%n\\nc\"");
     }
 
@@ -96,7 +96,7 @@ final class InstallVariablesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
-    void linesSeparateWordsWithAndWithoutABackslash(String shell) throws IOException {
+    void newlinesSeparateWordsWithOrWithoutABackslash(String shell) throws IOException {
         assertThat(execStart(shell, "server \\\n  --a \\\n\t--b\n--c\\\nd\n"))
                 .isEqualTo("\"server\" \"--a\" \"--b\" \"--cd\"");
     }
@@ -113,7 +113,7 @@ final class InstallVariablesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
-    void theDatastoresPasswordIsInTheEnvironmentFileAlone(String shell) throws IOException {
+    void datastorePasswordIsOnlyInTheEnvironmentFile(String shell) throws IOException {
         String endpoint = "mysql://u:pa$$word@tcp(db:3306)/k3s";
         for (String flag : List.of("--datastore-endpoint ", "--datastore-endpoint=")) {
             assertThat(execStart(shell, flag + endpoint + " --debug")).isEqualTo("\"server\" \"--debug\"");
@@ -126,7 +126,7 @@ final class InstallVariablesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
-    void anotherAddressOfReleasesChangesNothingThatRestartsTheService(String shell) throws IOException {
+    void changingTheReleaseUrlDoesNotRestartTheService(String shell) throws IOException {
         Path environment = directory.resolve("units/k3s.service.env");
         run(script("").with("GITHUB_URL", "/media/stick/release"), shell).expectSuccess();
         String before = Files.readString(environment);

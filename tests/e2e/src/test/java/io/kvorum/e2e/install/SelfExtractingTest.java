@@ -71,7 +71,7 @@ final class SelfExtractingTest {
     }
 
     @Test
-    void whatAKilledProcessHadUnpackedIsRemoved() throws IOException {
+    void filesExtractedByAKilledProcessAreRemoved() throws IOException {
         Path left = Files.createDirectories(unpacked(".new.999999999.abcdef"));
         Files.writeString(left.resolve("program"), "half");
         Path underWay = Files.createDirectories(
@@ -85,7 +85,7 @@ final class SelfExtractingTest {
 
     /** A running containerd uses this directory, and add-ons such as Multus install their plugins there only once. */
     @Test
-    void thePluginsOfThePodsNetworkAreKept() throws IOException {
+    void cniPluginsAreKept() throws IOException {
         Path plugin = Files.createDirectories(unpacked("cni")).resolve("multus");
         Files.writeString(plugin, "its own");
 

@@ -137,7 +137,7 @@ final class RunbookTest {
 
     @Test
     @Order(2)
-    void twoFurtherServersJoinByTheToken() {
+    void twoMoreServersJoinWithTheToken() {
         install(h(2), block("Joining Additional Server Nodes", 1));
         assertThat(play(h(1), block("Joining Additional Server Nodes", 2))).contains("h2");
         assertThat(play(h(3), block("Joining Additional Server Nodes", 3), INSTALL)
@@ -192,7 +192,7 @@ final class RunbookTest {
 
     @Test
     @Order(6)
-    void snapshotsAreScheduledByAnOverrideOfTheUnit() {
+    void snapshotsAreScheduledByASystemdOverride() {
         Block block = block("Implementing Automated etcd Backups", 1);
         for (int host = 1; host <= 3; host++) {
             install(h(host), block);
@@ -290,7 +290,7 @@ final class RunbookTest {
 
     @Test
     @Order(10)
-    void aDaysSnapshotIsRestoredByItsDate() {
+    void snapshotIsRestoredByDate() {
         kubectl("create configmap after-the-snapshot --from-literal=a=b");
         Block block = block("Restoring from etcd Backup", 1);
         Block stop = block.until("# On the first server, restore");
@@ -356,7 +356,7 @@ final class RunbookTest {
 
     @Test
     @Order(13)
-    void tuningFlagsAct() {
+    void tuningFlagsTakeEffect() {
         Block block = block("Optimizing for Edge Constraints", 1);
         // On this host, the unit's override has its own command.
         assertThat(play(h(1), block, INSTALL).err()).contains("override.conf").contains("have no effect");
@@ -385,7 +385,7 @@ final class RunbookTest {
 
     @Test
     @Order(15)
-    void anUpgradeIsTheInstallerOfANewerBuildAndLeavesPodsAlone() {
+    void newerInstallerUpgradesWithoutDisruptingPods() {
         kubectl("run stays --image=nginx --overrides='{\"spec\":{\"nodeName\":\"h2\"}}'");
         kubectl("wait --for=condition=Ready pod/stays --timeout=100s");
         String container = root(h(2), "crictl ps --name stays -q");

@@ -40,7 +40,7 @@ class ForeignServiceProxyTest {
     }
 
     @Test
-    void podsStillFindNames() {
+    void podsStillResolveDnsNames() {
         String service = server.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
 
         Await.until(
@@ -52,7 +52,7 @@ class ForeignServiceProxyTest {
     }
 
     @Test
-    void noServiceIsLedToItsPods() {
+    void noServiceTrafficIsRoutedToPods() {
         String pod = server.kubectl("get", "pod", "web", "-o", "jsonpath={.status.podIP}");
         String service = server.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
 

@@ -108,7 +108,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void namesOfServicesAndPodsAreFound() {
+    void serviceAndPodNamesResolve() {
         assertThat(lookUp("kubernetes.default.svc.cluster.local")).contains("10.43.0.1");
         assertThat(lookUp("web.default.svc.cluster.local"))
                 .contains(server.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}"));
@@ -168,7 +168,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void anIngressIsServedAtThePortsOfTheWeb() {
+    void ingressIsServedOnTheHttpAndHttpsPorts() {
         ingress.awaitTraefik();
         server.apply("""
                 apiVersion: networking.k8s.io/v1
@@ -214,7 +214,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void aBackEndOfGrpcIsServedOverHttp2() {
+    void grpcBackendIsServedOverHttp2() {
         ingress.aBackEndOfGrpcIsServedOverHttp2();
     }
 
@@ -239,7 +239,7 @@ class ServiceNetworkTest {
 
     /** Docker and ufw set this policy, which also applies to packets between the pods of a node. */
     @Test
-    void podsReachEachOtherWhereTheFirewallDropsWhatIsForwarded() {
+    void podsReachEachOtherWhenTheFirewallDropsForwardedTraffic() {
         String pod = server.kubectl("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].status.podIP}");
         onHost("iptables", "-P", "FORWARD", "DROP");
         try {
@@ -254,7 +254,7 @@ class ServiceNetworkTest {
 
     /** The policy exists before the pod, so only the kubelet's probes may ever reach it. */
     @Test
-    void aNetworkPolicyActsFromAPodsStartAndFollowsLabels() {
+    void networkPolicyAppliesFromPodStartAndTracksLabels() {
         server.apply(GUARDED);
         server.kubectl("-n", "guarded", "wait", "--for=condition=Ready", "pod/safe", "--timeout=60s");
         int rejected = 7;
@@ -336,7 +336,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void namesThatTheAdministratorAddsAreFound() {
+    void customDnsNamesResolve() {
         server.apply("""
                 apiVersion: v1
                 kind: ConfigMap
@@ -386,7 +386,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void aServiceFollowsItsPods() {
+    void serviceTracksItsPods() {
         server.kubectl("create", "deployment", "late", "--image=nginx");
         server.kubectl("expose", "deployment", "late", "--port=80");
         Await.until(

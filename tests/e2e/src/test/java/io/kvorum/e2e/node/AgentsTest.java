@@ -146,7 +146,7 @@ class AgentsTest {
 
     @Test
     @Order(3)
-    void aServiceAndNamesWorkOnEveryNode() {
+    void servicesAndDnsWorkOnEveryNode() {
         for (int i = 0; i < 10; i++) {
             assertThat(ask("http://web.default.svc.cluster.local/")).contains("Welcome to nginx!");
         }
@@ -245,7 +245,7 @@ class AgentsTest {
 
     @Test
     @Order(7)
-    void anAgentThatIsKilledAndStartedAgainTouchesNoPod() {
+    void killingAndRestartingAnAgentDoesNotDisruptPods() {
         String before = containers();
         second.restart();
         second.awaitLog("the node is ready");
@@ -289,7 +289,7 @@ class AgentsTest {
 
     @Test
     @Order(9)
-    void agentsOutliveTheServersAbsenceAndStartWithoutIt() {
+    void agentsKeepRunningAndStartWhileTheServerIsDown() {
         String before = containers();
         String addressOfThird = server.kubectl("get", "pod", webPodOf("h3"), "-o", "jsonpath={.status.podIP}");
         server.kill("TERM");
@@ -347,7 +347,7 @@ class AgentsTest {
 
     @Test
     @Order(10)
-    void networkPoliciesActBetweenNodesAndWhileAnAgentStarts() {
+    void networkPoliciesApplyAcrossNodesAndDuringAgentStartup() {
         server.apply("""
                 apiVersion: networking.k8s.io/v1
                 kind: NetworkPolicy

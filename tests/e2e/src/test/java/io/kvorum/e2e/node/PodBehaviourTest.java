@@ -32,7 +32,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void volumesAndVariablesAreAsWanted() {
+    void volumesAndEnvironmentVariablesMatchTheSpec() {
         ready("everything");
         assertThat(server.kubectl("logs", "everything").strip())
                 .isEqualTo("hello-world one 250 64 everything $(LATER)");
@@ -111,7 +111,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aContainerHasTheRightsItIsGivenAndNoMore() {
+    void containerHasOnlyTheGrantedPrivileges() {
         ready("guarded");
         assertThat(sh("guarded", "touch /x 2>&1; grep -E 'CapEff|NoNewPrivs|Seccomp:' /proc/1/status"))
                 .contains("Read-only file system")
@@ -121,7 +121,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void groupHostnameAndKernelParametersAreAsWanted() {
+    void groupHostnameAndSysctlsMatchTheSpec() {
         ready("grouped");
         assertThat(sh("grouped", "id -u; id -g; hostname; cat /proc/sys/net/ipv4/tcp_keepalive_time"))
                 .isEqualTo("0\n3000\ntill-1.tills.default.svc.cluster.local\n600\n");
@@ -156,7 +156,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aPostStartHookHoldsBackTheNextContainer() {
+    void postStartHookBlocksTheNextContainer() {
         ready("hooked");
         String[] starts = server.kubectl(
                         "get", "pod", "hooked", "-o", "jsonpath={.status.containerStatuses[*].state.running.startedAt}")
@@ -194,7 +194,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void probesRestartAndGate() {
+    void probesRestartContainersAndControlReadiness() {
         Await.until(
                 "a restart by the liveness probe",
                 SOON,
@@ -268,7 +268,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aPodMayUseTheHostsNetworkAndProcesses() {
+    void podCanUseTheHostNetworkAndPidNamespace() {
         ready("onhost");
         assertThat(server.kubectl("get", "pod", "onhost", "-o", "jsonpath={.status.podIP}"))
                 .isEqualTo(lab.address("h1"));
@@ -276,7 +276,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aDebuggerSeesTheProcessesOfItsTarget() {
+    void ephemeralContainerSeesTheProcessesOfItsTarget() {
         ready("guarded");
         server.kubectl(
                 "debug",
@@ -297,7 +297,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aShorterGraceOvertakesALongerOne() {
+    void shorterGracePeriodOverridesALongerOne() {
         ready("stubborn");
         server.kubectl("delete", "pod", "stubborn", "--wait=false");
         long start = System.nanoTime();
@@ -306,7 +306,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aStaticPodRunsAsLongAsItsFileIsThere() throws IOException {
+    void staticPodRunsWhileItsManifestExists() throws IOException {
         Path file = lab.path("h1", "/var/lib/rancher/k3s/agent/pod-manifests/fixed.yaml");
         Files.createDirectories(file.getParent());
         Files.writeString(file, """

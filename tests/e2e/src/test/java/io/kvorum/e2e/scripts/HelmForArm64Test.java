@@ -75,7 +75,7 @@ final class HelmForArm64Test {
     }
 
     @Test
-    void aSourceWithAnotherChecksumIsNotBuilt() throws IOException {
+    void sourceWithAWrongChecksumIsNotBuilt() throws IOException {
         goKnows("h1:another");
 
         assertThat(helm().expectFailure()).contains("pinned checksum", "h1:another");

@@ -35,7 +35,7 @@ final class HelmScriptTest {
 
     /** The namespace may still be created later. */
     @Test
-    void onlyAReleaseThatIsThereIsLeftToPeople() throws IOException {
+    void abortPolicyAppliesOnlyIfAFailedReleaseExists() throws IOException {
         ImageScript script = script("""
                 case $1 in
                   pull) : >"$4/shop.tgz" ;;

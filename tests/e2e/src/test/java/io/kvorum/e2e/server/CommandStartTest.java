@@ -27,7 +27,7 @@ final class CommandStartTest {
 
     /** Containers and lab hosts can share {@code /tmp}, where the JVM would print a warning into the command's output. */
     @Test
-    void aJvmOfTheSameProcessIdElsewhereIsNotSpokenOf() {
+    void unrelatedJvmWithTheSamePidCausesNoMessage() {
         String script = """
             file=/tmp/hsperfdata_$(id -un)/$$
             mkdir -p "${file%/*}"

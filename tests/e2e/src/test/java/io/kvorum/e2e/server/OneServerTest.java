@@ -61,7 +61,7 @@ class OneServerTest {
     }
 
     @Test
-    void theNodeNamesItsProviderAndHowItWasStartedAsInK3s() {
+    void nodeReportsItsProviderAndStartupArgumentsAsInK3s() {
         assertThat(server.kubectl("get", "node", "h1", "-o", "jsonpath={.spec.providerID}"))
                 .isEqualTo("k3s://h1");
         assertThat(server.kubectl("get", "node", "h1", "-o", "jsonpath={.metadata.annotations.k3s\\.io/node-args}"))
@@ -188,7 +188,7 @@ class OneServerTest {
     }
 
     @Test
-    void kubectlExplainsComparesAppliesAndAwaitsCustomResources() {
+    void kubectlExplainDiffApplyAndWaitWorkForCustomResources() {
         server.apply("""
                 apiVersion: apiextensions.k8s.io/v1
                 kind: CustomResourceDefinition
@@ -318,7 +318,7 @@ class OneServerTest {
     }
 
     @Test
-    void mistakesInAManifestAreNamed() {
+    void manifestErrorsAreReported() {
         assertThat(server.tryKubectl("run", "Bad_Name", "--image=nginx").expectFailure())
                 .contains("RFC 1123");
         assertThat(server.tryKubectl("get", "nonsense").expectFailure()).contains("nonsense");
@@ -329,7 +329,7 @@ class OneServerTest {
 
     @Test
     @Order(Integer.MAX_VALUE - 2)
-    void killedAndStartedAgainItHasTheSameObjectsAndTheContainersNeverStopped() {
+    void objectsAndRunningContainersSurviveAServerKillAndRestart() {
         server.apply(pod("lasting", "sleep 3600"));
         server.kubectl("wait", "--for=condition=Ready", "pod/lasting", "--timeout=60s");
         String container =
@@ -373,7 +373,7 @@ class OneServerTest {
     }
 
     @Test
-    void flagsThatCannotBeAreNamedAllAtOnce() {
+    void allInvalidFlagsAreReportedTogether() {
         Shell.Outcome outcome = lab.exec("h1", SOON, server.serverCommand("--tls-sam=x", "--node-ip=here"));
 
         assertThat(outcome.exitCode()).isEqualTo(2);
@@ -441,7 +441,7 @@ class OneServerTest {
     }
 
     @Test
-    void secretsAreReadableByRootAlone() throws IOException {
+    void secretsAreReadableOnlyByRoot() throws IOException {
         Path serverDirectory = lab.path("h1", "/var/lib/rancher/k3s/server");
         assertThat(Files.readString(serverDirectory.resolve("token")))
                 .matches("K10[0-9a-f]{64}::server:[0-9a-f]{32}\n");

@@ -35,7 +35,7 @@ class StartFailureTest {
     }
 
     @Test
-    void aPortInUseIsNamed() {
+    void errorNamesThePortInUse() {
         lab.spawn("h1", "taken", List.of("busybox", "nc", "-l", "-p", "7443"));
         String script = "until ss -ltn | grep -q :7443; do :; done; exec %s server --https-listen-port 7443 --data-dir"
                 + " /tmp/port";
@@ -53,7 +53,7 @@ class StartFailureTest {
     }
 
     @Test
-    void aDamagedCertificateIsNamed() {
+    void errorNamesTheCorruptCertificate() {
         run("%s server --cluster-init --data-dir /tmp/damaged --disable-agent --node-ip 192.0.2.1");
         String script = "echo nonsense >/tmp/damaged/server/tls/client-ca.crt; "
                 + "exec %s server --cluster-init --data-dir /tmp/damaged --disable-agent";
@@ -68,7 +68,7 @@ class StartFailureTest {
     }
 
     @Test
-    void aConfigurationFileThatIsNoYamlIsNamedInOneLine() {
+    void invalidYamlConfigFileIsReportedInOneLine() {
         String script = "echo 'a: [' >/tmp/broken.yaml; exec %s server --config /tmp/broken.yaml";
 
         Shell.Outcome outcome = run(script);
@@ -78,7 +78,7 @@ class StartFailureTest {
     }
 
     @Test
-    void aCorruptKubeconfigIsNamedByKubectl() {
+    void kubectlReportsACorruptKubeconfig() {
         String script = "mkdir -p /etc/rancher/k3s; echo '{[' >/etc/rancher/k3s/k3s.yaml; exec %s kubectl get nodes";
 
         assertThat(onlyLine(run(script))).contains("/etc/rancher/k3s/k3s.yaml");

@@ -14,7 +14,7 @@ class LinearizabilityCheckerTest {
             new LinearizabilityChecker<>(new Register(), 1_000_000);
 
     @Test
-    void aReadMayFallOnEitherSideOfAWriteItOverlaps() {
+    void readCanBeOrderedBeforeOrAfterAnOverlappingWrite() {
         assertThat(checker.check(List.of(write("a", 0, 10), read("a", 2, 4), read("a", 5, 6))))
                 .isInstanceOf(CheckResult.Linearizable.class);
         assertThat(checker.check(List.of(write("a", 0, 10), read(null, 2, 4), read("a", 5, 6))))
@@ -33,7 +33,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnansweredWriteMayHappenLateOrNever() {
+    void unacknowledgedWriteMayApplyLateOrNever() {
         Call<Register.Input, Register.Output> lost = Call.unanswered(new Register.Input.Write(Optional.of("lost")), 0);
         assertThat(checker.check(List.of(lost, write("a", 5, 6), read("lost", 10, 11))))
                 .isInstanceOf(CheckResult.Linearizable.class);
@@ -80,7 +80,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void historiesOfARealRegisterPassAndTheSameWithOneWrongReadDoNot() {
+    void validRegisterHistoriesPassAndFailWithOneWrongRead() {
         for (int seed = 0; seed < 200; seed++) {
             List<Call<Register.Input, Register.Output>> history = played(new Random(seed));
             assertThat(checker.check(history)).as("seed %d", seed).isInstanceOf(CheckResult.Linearizable.class);

@@ -35,7 +35,7 @@ public record JavaCommand(Path options) {
         List<String> command = new ArrayList<>(List.of("env", "MALLOC_ARENA_MAX=2"));
         String classPath = classPath(main);
         Path cache = Path.of(classPath.split(":")[0]).resolveSibling("kvorum.aot");
-        // the cache belongs to the distribution's own Java
+        // the AOT cache works only with the distribution's Java runtime
         Path packed = cache.resolveSibling("../runtime/bin/java");
         command.add(
                 Files.exists(cache) && Files.exists(packed)

@@ -78,7 +78,7 @@ public final class WatchHistory {
 
     public record Deletion(long revision, long heardAt) {}
 
-    /** Each key's values, by the revision that wrote them; an empty one is a deletion. */
+    /** Returns each key's values by the revision that wrote them. An empty value is a deletion. */
     public synchronized Map<String, NavigableMap<Long, Optional<String>>> values() {
         Map<String, NavigableMap<Long, Optional<String>>> result = new HashMap<>();
         pages.forEach((revision, page) -> page.events().forEach(event -> {

@@ -19,7 +19,7 @@ class FaultScheduleTest {
     }
 
     @Test
-    void withoutALabOnlyProcessesFail() {
+    void onlyProcessFaultsAreScheduledWithoutLabHosts() {
         FaultSchedule schedule = FaultSchedule.faults(new Random(1), Duration.ofHours(1), false);
 
         assertThat(schedule.steps())

@@ -22,7 +22,7 @@ public final class InitialSync {
         this.unread = new CountDownLatch(kinds);
     }
 
-    /** One kind has been read. */
+    /** Records that the initial list of one kind is loaded. */
     public void countDown() {
         unread.countDown();
     }
@@ -31,7 +31,7 @@ public final class InitialSync {
         return unread.getCount() == 0;
     }
 
-    /** @throws ApiException 403 when it takes too long */
+    /** @throws ApiException 403 if the initial sync times out */
     public void await(AdmissionRequest request) {
         try {
             if (!isDone() && !unread.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

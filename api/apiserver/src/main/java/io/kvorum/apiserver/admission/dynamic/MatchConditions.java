@@ -16,7 +16,7 @@ public final class MatchConditions {
     private final List<ObjectNode> written;
     private volatile @Nullable List<Condition> compiled;
 
-    /** @param written each with a {@code name} and an {@code expression} */
+    /** @param written the conditions, each with a {@code name} and an {@code expression} */
     public MatchConditions(List<ObjectNode> written) {
         this.written = List.copyOf(written);
     }
@@ -25,7 +25,7 @@ public final class MatchConditions {
         return written.isEmpty();
     }
 
-    /** As {@link #areMet(List, Map, Budget)}. */
+    /** Evaluates the conditions like {@link #areMet(List, Map, Budget)}. */
     public boolean areMet(Map<String, ?> values) throws EvaluationFailed {
         List<Condition> conditions = compiled;
         if (conditions == null) {

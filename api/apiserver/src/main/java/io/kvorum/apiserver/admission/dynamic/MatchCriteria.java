@@ -24,12 +24,12 @@ public final class MatchCriteria {
         this.objects = selector(match, "objectSelector");
     }
 
-    /** @param webhook of a configuration, which its rules alone give something to do */
+    /** @param webhook an entry of a webhook configuration; without rules it matches nothing */
     public static MatchCriteria ofWebhook(JsonNode webhook) {
         return new MatchCriteria(webhook, rules(webhook, "rules"));
     }
 
-    /** @param match a policy's {@code matchConstraints} or its binding's {@code matchResources}; without rules it is about all */
+    /** @param match a policy's {@code matchConstraints} or a binding's {@code matchResources}; without rules it matches all resources */
     public static MatchCriteria ofPolicy(JsonNode match) {
         List<Rule> rules = rules(match, "resourceRules");
         return new MatchCriteria(match, rules.isEmpty() ? List.of(Rule.EVERYTHING) : rules);

@@ -37,9 +37,9 @@ public final class RequestMatcher {
     }
 
     /**
-     * The version of the resource that the criteria are about; empty when the request is not meant.
+     * Returns the API version of the resource that the criteria match; empty if they do not match the request.
      *
-     * @throws ApiException 404 when labels of a namespace decide that is not there
+     * @throws ApiException 404 if the match depends on the labels of a namespace that does not exist
      */
     public Optional<ResourceType> find(MatchCriteria criteria) {
         return named(criteria.rules(), criteria)

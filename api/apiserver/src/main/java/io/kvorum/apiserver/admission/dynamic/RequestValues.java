@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class RequestValues {
     private RequestValues() {}
 
-    /** @param seen the request in the version in which it is judged */
+    /** @param seen the request, converted to the API version in which it is evaluated */
     public static Map<String, Object> of(AdmissionRequest request, AdmissionRequest seen, Authorizer authorizer) {
         Permissions permissions = new CallerPermissions(authorizer, request.caller());
         Permissions.Act act = new Permissions.Act(

@@ -30,7 +30,7 @@ public final class RequestVersions {
         this.kinds = kinds;
     }
 
-    /** The request as it is now; its objects are not to be changed. */
+    /** Returns the current request in the given API version. The caller must not modify its objects. */
     public AdmissionRequest seenAs(ResourceType type) {
         if (isScale()) {
             ScalePaths paths = kinds.of(asked.type()).scale();
@@ -87,7 +87,7 @@ public final class RequestVersions {
         return true;
     }
 
-    /** In the form of its kind, and in the version of the request. */
+    /** Normalizes a mutated object to its schema and converts it back to the request's API version. */
     private ObjectNode returned(ObjectNode changed, ResourceType seen, ObjectNode object) {
         if (isScale()) {
             ObjectNode scaled = object.deepCopy();

@@ -33,7 +33,7 @@ record Rule(
                 Tree.text(rule, "scope"));
     }
 
-    /** @param type the request's, or another version of it */
+    /** @param type the request's resource type, or another API version of it */
     boolean matches(AdmissionRequest request, ResourceType type) {
         return has(operations, request.operation().name())
                 && has(groups, type.id().group())

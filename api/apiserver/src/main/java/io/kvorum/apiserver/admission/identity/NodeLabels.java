@@ -22,7 +22,7 @@ public final class NodeLabels {
 
     private NodeLabels() {}
 
-    /** @param key without its value */
+    /** @param key the label key */
     public static boolean mayBeSetByNode(String key) {
         int slash = key.indexOf('/');
         String domain = slash < 0 ? "" : key.substring(0, slash);

@@ -231,7 +231,7 @@ public final class NodeRestriction implements AdmissionPlugin {
         }
     }
 
-    /** A node may read the claims that are named there. */
+    /** Returns the pod's resource claim statuses, which give the node read access to the claims they name. */
     private static JsonNode claims(JsonNode pod) {
         return pod.path("status").path("resourceClaimStatuses");
     }

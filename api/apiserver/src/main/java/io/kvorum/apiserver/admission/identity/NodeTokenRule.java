@@ -26,7 +26,7 @@ final class NodeTokenRule {
         this.authorizer = authorizer;
     }
 
-    /** @throws io.kvorum.apimachinery.status.ApiException 403 */
+    /** @throws io.kvorum.apimachinery.status.ApiException 403 if the node may not request this token */
     void require(AdmissionRequest request, String node) {
         JsonNode spec = AdmissionRequests.object(request).path("spec");
         if (!Tree.text(spec, "boundObjectRef", "kind").equals("Pod")) {

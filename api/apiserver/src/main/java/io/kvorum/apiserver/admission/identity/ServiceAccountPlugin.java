@@ -114,7 +114,7 @@ public final class ServiceAccountPlugin implements AdmissionPlugin {
                         .formatted(request.namespace(), name, name));
     }
 
-    /** @return false when the request is being given up */
+    /** @return false if the request is being cancelled */
     private static boolean pause() {
         try {
             Thread.sleep(BETWEEN_ATTEMPTS);
@@ -132,7 +132,7 @@ public final class ServiceAccountPlugin implements AdmissionPlugin {
                 : account.path(field).asBoolean(true);
     }
 
-    /** A volume that is there already serves containers that a webhook has added. */
+    /** Mounts the token. Reuses an existing token volume for containers that a webhook added. */
     private void mountToken(ObjectNode spec) {
         Optional<String> present = Tree.objects(spec, "volumes").stream()
                 .map(volume -> Tree.text(volume, "name"))
@@ -146,7 +146,7 @@ public final class ServiceAccountPlugin implements AdmissionPlugin {
         }
     }
 
-    /** @return whether any container needed it */
+    /** @return whether any container needed the mount */
     private static boolean mountIn(JsonNode containers, String volume) {
         boolean isUsed = false;
         for (JsonNode container : containers) {

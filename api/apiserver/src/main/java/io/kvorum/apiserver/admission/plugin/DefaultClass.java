@@ -62,7 +62,7 @@ public final class DefaultClass implements AdmissionPlugin {
                 List.of("ingressclass.kubernetes.io/is-default-class"));
     }
 
-    /** An empty name is a choice too: no class at all. */
+    /** Sets the default class. An explicitly empty class name means no class and is kept. */
     @Override
     public void change(AdmissionRequest request) {
         if (!AdmissionRequests.isNew(request, resource)) {

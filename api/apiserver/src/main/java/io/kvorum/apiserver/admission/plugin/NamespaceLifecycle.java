@@ -50,7 +50,7 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
         }
     }
 
-    /** Controllers stop trying when they see this cause. */
+    /** Returns the error for a terminating namespace. Its cause tells controllers to stop retrying. */
     private static ApiException terminating(AdmissionRequest request) {
         ApiStatus plain = AdmissionRequests.forbidden(
                         request,

@@ -94,7 +94,7 @@ public final class Priority implements AdmissionPlugin {
         spec.put("preemptionPolicy", policy);
     }
 
-    /** Clients that update a pod from their own copy need not know these fields. */
+    /** Keeps the old priority fields, because clients that update a pod from their own copy may omit them. */
     private static void keep(ObjectNode spec, JsonNode old) {
         for (String field : new String[] {"priority", "preemptionPolicy"}) {
             if (!spec.hasNonNull(field) && old.hasNonNull(field)) {

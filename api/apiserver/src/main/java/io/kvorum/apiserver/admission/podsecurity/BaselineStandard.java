@@ -35,7 +35,7 @@ final class BaselineStandard {
             "SETPCAP",
             "SETUID",
             "SYS_CHROOT");
-    /** Each with the release of Kubernetes that first had it among them. */
+    /** The safe sysctls, each with the Kubernetes release that first allowed it. */
     private static final Map<String, Integer> SAFE_SYSCTLS = Map.ofEntries(
             entry("kernel.shm_rmid_forced", 0),
             entry("net.ipv4.ip_local_port_range", 0),
@@ -176,7 +176,7 @@ final class BaselineStandard {
         found.add(check, containers, use(containers) + plural(check, hosts) + " " + quoted(hosts));
     }
 
-    /** The kubelet sends such requests, from the node. */
+    /** Returns the hosts that the container's probes target. The kubelet sends these requests from the node. */
     private static Stream<String> probeHostsOf(JsonNode container) {
         return Stream.of(
                         container.path("livenessProbe"),

@@ -90,7 +90,7 @@ record PodSecurityLevel(String name, int minor) {
         return NAMES.indexOf(name) > NAMES.indexOf(other.name);
     }
 
-    /** Each rule that the pod breaks; nothing for a good one. */
+    /** Returns the rules that the pod violates; empty if it complies. */
     List<String> problems(JsonNode pod) {
         return violations(pod).messages();
     }
@@ -107,7 +107,7 @@ record PodSecurityLevel(String name, int minor) {
         return found;
     }
 
-    /** Such as {@code baseline:latest}. */
+    /** Returns the level and version, such as {@code baseline:latest}. */
     @Override
     public String toString() {
         return name + ":" + (minor == LATEST ? "latest" : "v1." + minor);

@@ -36,8 +36,8 @@ public record PodSecuritySettings(
     }
 
     /**
-     * @param file with an AdmissionConfiguration
-     * @throws io.kvorum.model.OperatorError that names the file and the fields that are wrong
+     * @param file an AdmissionConfiguration file
+     * @throws io.kvorum.model.OperatorError if the file is invalid; names the file and the invalid fields
      */
     public static PodSecuritySettings read(Path file) {
         return SettingsFile.read(
@@ -99,7 +99,7 @@ public record PodSecuritySettings(
                 exemptions.texts("namespaces"));
     }
 
-    /** @param field such as {@code enforce} or {@code enforce-version} */
+    /** @param field a field name, such as {@code enforce} or {@code enforce-version} */
     String level(String field) {
         return levels.getOrDefault(field, "");
     }

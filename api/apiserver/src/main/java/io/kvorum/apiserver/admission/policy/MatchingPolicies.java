@@ -36,7 +36,7 @@ final class MatchingPolicies {
     private final ClusterObjects objects;
     private final Authorizer authorizer;
 
-    /** @param sort as messages name it, such as {@code ValidatingAdmissionPolicy} */
+    /** @param sort the policy kind for messages, such as {@code ValidatingAdmissionPolicy} */
     MatchingPolicies(
             String sort, PolicyWatcher feed, ServedKinds kinds, ClusterObjects objects, Authorizer authorizer) {
         this.sort = sort;
@@ -75,7 +75,7 @@ final class MatchingPolicies {
             return binding;
         }
 
-        /** The request in the version that the policy is about, as it is now. */
+        /** Returns the current request in the API version that the policy matched. */
         AdmissionRequest seen() {
             return request.versions.seenAs(type);
         }
@@ -108,7 +108,7 @@ final class MatchingPolicies {
 
     private record Request(AdmissionRequest asked, Kinds kinds, RequestMatcher matcher, RequestVersions versions) {}
 
-    /** @throws ApiException 403 while it is not known yet which there are, or as the asker throws it */
+    /** @throws ApiException 403 if the policies are not loaded yet, or any error that {@code asker} throws */
     void each(AdmissionRequest asked, Consumer<Concerned> asker) {
         if (RequestMatcher.isExempt(asked)) {
             return;
@@ -133,7 +133,7 @@ final class MatchingPolicies {
         }
     }
 
-    /** The version of the resource that is meant; empty when the request is not. */
+    /** Returns the API version of the resource that the criteria match; empty if they do not match the request. */
     private static Optional<ResourceType> find(MatchCriteria criteria, Request request) throws Misconfigured {
         Optional<ResourceType> found = request.matcher.find(criteria);
         if (found.isPresent() && !criteria.problems().isEmpty()) {

@@ -71,7 +71,7 @@ final class MutatingPolicies implements AdmissionPlugin {
         }
     }
 
-    /** @return whether the object is another now */
+    /** @return whether the object changed */
     private boolean change(Mutation mutation, Map<String, Object> values, Concerned concerned, CostBudget budget)
             throws EvaluationFailed {
         AdmissionRequest seen = concerned.seen();

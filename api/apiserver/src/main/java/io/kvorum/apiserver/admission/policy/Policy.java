@@ -39,7 +39,7 @@ final class Policy {
         }
     }
 
-    /** @param tree not to be changed any more */
+    /** @param tree the policy object; must not be modified afterwards */
     Policy(ObjectNode tree, List<Binding> bindings) {
         this.tree = tree;
         this.constraints = MatchCriteria.ofPolicy(Tree.at(tree, "spec", "matchConstraints"));
@@ -50,7 +50,7 @@ final class Policy {
         return tree.equals(other);
     }
 
-    /** The same policy with other bindings. */
+    /** Returns a copy of this policy with the given bindings. */
     Policy with(List<Binding> others) {
         Policy same = new Policy(tree, others);
         same.compiled = compiled;

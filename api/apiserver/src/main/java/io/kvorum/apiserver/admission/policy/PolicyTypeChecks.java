@@ -75,7 +75,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
         }
     }
 
-    /** @return false when something must be tried again */
+    /** @return false if a retry is needed */
     private boolean checkAll() {
         List<ObjectNode> policies;
         synchronized (unchecked) {

@@ -55,7 +55,7 @@ final class ValidationFailures {
         }
     }
 
-    /** A policy that may fail has done so. */
+    /** Handles an error in a policy whose {@code failurePolicy} is Ignore. */
     void passOver(Finding finding, Concerned concerned) {
         count(finding, concerned, "allow");
     }

@@ -16,7 +16,7 @@ public interface Admission {
      */
     void check(AdmissionRequest request);
 
-    /** Both at once, for what is not stored: connections, bindings. */
+    /** Runs mutation and validation together, for requests whose object is not stored: connections and bindings. */
     default void admit(AdmissionRequest request) {
         change(request);
         check(request);

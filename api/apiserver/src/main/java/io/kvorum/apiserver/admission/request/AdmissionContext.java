@@ -59,7 +59,7 @@ public final class AdmissionContext {
         return reinvocation;
     }
 
-    /** The request's object in other versions. */
+    /** Returns the conversions of the request's object to other API versions. */
     public ObjectVersions objectVersions() {
         return objectVersions;
     }

@@ -10,7 +10,7 @@ public interface AdmissionPlugin {
     /** May mutate the request's object in place. Rejections here take precedence over validation errors. */
     default void change(AdmissionRequest request) {}
 
-    /** Sees the object as it would be stored, and leaves it alone. */
+    /** Validates the object as it would be stored. Must not modify it. */
     default void check(AdmissionRequest request) {}
 
     /** Returns warnings for an admitted request. Called only for new objects, and only if the client reads warnings. */

@@ -26,7 +26,7 @@ public record AdmissionRequest(
         @Nullable ObjectNode old,
         Caller caller,
         AdmissionContext context) {
-    /** The same request, seen as one for another version of the resource. */
+    /** Returns this request for another API version of the resource. */
     public AdmissionRequest as(ResourceType other, @Nullable ObjectNode newObject, @Nullable ObjectNode oldObject) {
         return new AdmissionRequest(
                 operation, other, subresource, namespace, name, newObject, oldObject, caller, context);

@@ -24,7 +24,7 @@ public final class AdmissionRequests {
         return request.operation() == Operation.CREATE && is(request, resource);
     }
 
-    /** The object of a create or update. */
+    /** Returns the object of a create or update request. */
     public static ObjectNode object(AdmissionRequest request) {
         return Objects.requireNonNull(request.object(), "a create or update has an object");
     }

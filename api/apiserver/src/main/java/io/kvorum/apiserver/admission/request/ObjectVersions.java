@@ -16,7 +16,7 @@ public final class ObjectVersions {
     private @Nullable ObjectNode stored;
     private final Map<ResourceType, ObjectNode> served = new HashMap<>();
 
-    /** @return not to be changed */
+    /** @return the converted object, which the caller must not modify */
     public ObjectNode in(ResourceType to, ObjectNode object, ResourceType from, Kinds kinds) {
         ObjectNode neutral = stored;
         if (neutral == null || !object.equals(source)) {

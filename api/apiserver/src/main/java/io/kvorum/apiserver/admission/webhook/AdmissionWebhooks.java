@@ -22,9 +22,7 @@ public final class AdmissionWebhooks implements AutoCloseable {
             new WebhookWatcher(KnownResources.VALIDATING_WEBHOOKS, this::forgetOthers);
     private final List<AdmissionPlugin> plugins;
 
-    /**
-     * @param calls for these webhooks alone
-     */
+    /** @param calls the webhook clients; must not be shared with other components */
     public AdmissionWebhooks(
             ClusterObjects objects,
             ServedKinds kinds,
@@ -47,7 +45,7 @@ public final class AdmissionWebhooks implements AutoCloseable {
         calls.retain(used);
     }
 
-    /** For the end of the chain. */
+    /** Returns the plugins to add at the end of the admission chain. */
     public List<AdmissionPlugin> plugins() {
         return plugins;
     }

@@ -19,7 +19,7 @@ final class MatchingWebhooks {
         this.objects = objects;
     }
 
-    /** @throws io.kvorum.apimachinery.status.ApiException 403 while it is not known yet which there are */
+    /** @throws io.kvorum.apimachinery.status.ApiException 403 if the webhook configurations are not loaded yet */
     List<Webhook> by(AdmissionRequest request) {
         if (RequestMatcher.isExempt(request)) {
             return List.of();

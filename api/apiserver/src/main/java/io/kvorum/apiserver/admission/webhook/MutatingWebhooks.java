@@ -81,7 +81,7 @@ final class MutatingWebhooks implements AdmissionPlugin {
         }
     }
 
-    /** @return whether the object is another now */
+    /** @return whether the object changed */
     private static boolean apply(JsonPatch patch, Webhook webhook, AdmissionRequest seen, RequestVersions versions) {
         ObjectNode before = seen.object();
         if (before == null) {

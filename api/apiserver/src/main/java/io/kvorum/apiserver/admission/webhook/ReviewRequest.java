@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param seen the request in the API version that the webhook expects
  */
 record ReviewRequest(String id, AdmissionRequest asked, AdmissionRequest seen) {
-    /** @param version of AdmissionReview; its fields are the same in all */
+    /** @param version the AdmissionReview version; all versions have the same fields */
     ObjectNode review(String version) {
         ObjectNode review = Tree.object();
         review.put("kind", "AdmissionReview").put("apiVersion", "admission.k8s.io/" + version);

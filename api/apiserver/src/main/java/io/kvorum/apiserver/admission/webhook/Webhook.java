@@ -22,9 +22,9 @@ final class Webhook {
     private final WebhookAddress address;
 
     /**
-     * @param resource of the configuration
-     * @param configuration its name
-     * @param tree not to be changed any more
+     * @param resource the resource of the webhook configuration
+     * @param configuration the name of the webhook configuration
+     * @param tree the webhook; must not be modified afterwards
      */
     Webhook(GroupVersionResource resource, String configuration, ObjectNode tree) {
         this.resource = resource;
@@ -35,12 +35,12 @@ final class Webhook {
         this.address = WebhookAddress.of(Tree.at(tree, "clientConfig"));
     }
 
-    /** Such as {@code pods.example.com}. */
+    /** Returns the webhook's name, such as {@code pods.example.com}. */
     String name() {
         return Tree.text(tree, "name");
     }
 
-    /** Differs from that of any other webhook of the same sort. */
+    /** Returns an ID that is unique among the webhooks of the same type (mutating or validating). */
     String id() {
         return configuration + "/" + name();
     }

@@ -29,8 +29,8 @@ final class WebhookInvoker {
     }
 
     /**
-     * @param seen the request in the version that the webhook understands
-     * @param failedOpen the audit's key for one that is passed over
+     * @param seen the request in the API version that the webhook expects
+     * @param failedOpen the audit annotation key for a webhook whose failure is ignored
      */
     WebhookResult ask(
             Webhook webhook, AdmissionRequest asked, AdmissionRequest seen, boolean mayPatch, String failedOpen) {

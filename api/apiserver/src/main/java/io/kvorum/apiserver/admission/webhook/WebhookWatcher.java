@@ -21,7 +21,7 @@ final class WebhookWatcher implements AutoCloseable {
     private volatile List<Webhook> webhooks = List.of();
     private @Nullable Following following;
 
-    /** @param change is run after each change */
+    /** @param change runs after each change */
     WebhookWatcher(GroupVersionResource resource, Runnable change) {
         this.resource = resource;
         this.change = change;

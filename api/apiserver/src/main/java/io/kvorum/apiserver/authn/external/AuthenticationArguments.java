@@ -33,7 +33,7 @@ public final class AuthenticationArguments {
     private static final String CLIENT = "oidc-client-id";
     private static final String ANONYMOUS = "anonymous-auth";
     private static final String WEBHOOK = "authentication-token-webhook-config-file";
-    /** Switches prefixes off. */
+    /** The value that disables prefixing. */
     private static final String NO_PREFIX = "-";
 
     private final Optional<Path> file;

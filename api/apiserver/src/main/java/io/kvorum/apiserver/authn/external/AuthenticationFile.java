@@ -42,7 +42,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
         issuers = List.copyOf(issuers);
     }
 
-    /** @throws io.kvorum.model.OperatorError that names the file and what is wrong in it */
+    /** @throws io.kvorum.model.OperatorError if the file is invalid; names the file and its errors */
     public static AuthenticationFile read(Path file) {
         return SettingsFile.read(file, "AuthenticationConfiguration", VERSIONS, AuthenticationFile::read);
     }
@@ -115,7 +115,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
                 return url;
             }
         } catch (IllegalArgumentException e) {
-            // It is reported as any other text that is no such URL.
+            // A malformed URL is reported like any other invalid URL.
         }
         issuer.problems().invalid(issuer.at(field), text, "must be an https URL without user, query or fragment");
         return URI.create("https://nowhere.invalid");

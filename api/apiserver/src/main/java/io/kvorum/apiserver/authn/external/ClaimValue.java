@@ -18,7 +18,7 @@ public sealed interface ClaimValue {
 
     record Computed(Expression expression) implements ClaimValue {}
 
-    /** @return a missing node for a claim that the token does not have */
+    /** @return a missing node if the token lacks the claim */
     default JsonNode of(ObjectNode claims, Map<String, ?> variables, CostBudget budget) throws EvaluationFailed {
         return switch (this) {
             case None() -> MissingNode.getInstance();

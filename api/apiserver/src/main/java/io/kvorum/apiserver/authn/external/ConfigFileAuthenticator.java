@@ -36,7 +36,7 @@ final class ConfigFileAuthenticator implements TokenAuthenticator {
                 issuers.stream().map(each -> OidcAuthenticator.of(each, clock)).toList();
     }
 
-    /** @param issuers as the file names them now */
+    /** @param issuers the issuers currently in the file */
     static ConfigFileAuthenticator follow(Path file, List<OpenIdIssuer> issuers, InstantSource clock) {
         return follow(file, issuers, clock, EVERY);
     }

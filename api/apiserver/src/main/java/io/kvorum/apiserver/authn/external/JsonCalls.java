@@ -44,7 +44,7 @@ final class JsonCalls implements AutoCloseable {
         return call(HttpRequest.newBuilder(address).GET());
     }
 
-    /** @param authorization the header; empty for none */
+    /** @param authorization the Authorization header; empty for none */
     JsonNode post(URI address, String authorization, JsonNode question) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(address)
                 .header("Content-Type", "application/json")

@@ -56,7 +56,7 @@ final class OidcAuthenticator implements TokenAuthenticator {
         return tokens;
     }
 
-    /** The keys that are known of this issuer; empty for another one. */
+    /** Returns the cached keys if {@code other} is the same issuer, otherwise empty. */
     Optional<JsonWebKeys> keysOf(OpenIdIssuer other) {
         boolean isSame = issuer.url().equals(other.url())
                 && issuer.discovery().equals(other.discovery())
@@ -139,7 +139,7 @@ final class OidcAuthenticator implements TokenAuthenticator {
         }
     }
 
-    /** Long ago for a claim that is missing. */
+    /** Returns the time in a claim, or the epoch if the claim is missing. */
     private static Instant time(ObjectNode claims, String claim) {
         long seconds = (long) claims.path(claim).asDouble(0);
         return Instant.ofEpochSecond(Math.clamp(seconds, 0, Instant.MAX.getEpochSecond()));

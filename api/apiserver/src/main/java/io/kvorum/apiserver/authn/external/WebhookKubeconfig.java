@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
  * @param authorization the Authorization header to send; empty for none
  */
 record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
-    /** @throws OperatorError that names the file and what is wrong in it */
+    /** @throws OperatorError if the file is invalid; names the file and its errors */
     static WebhookKubeconfig read(Path file) {
         try {
             List<JsonNode> documents = YamlDocuments.read(Files.readString(file));
@@ -131,7 +131,7 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
                                         (name + ":" + Tree.text(user, "password")).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Holds secrets. */
+    /** Omits the credentials. */
     @Override
     public String toString() {
         return "WebhookKubeconfig[" + server + "]";

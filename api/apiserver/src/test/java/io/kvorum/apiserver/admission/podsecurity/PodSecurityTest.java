@@ -69,7 +69,7 @@ class PodSecurityTest {
     }
 
     @Test
-    void aNamespaceMayStayWithTheRulesOfAnOlderRelease() {
+    void namespaceCanPinAnOlderPolicyVersion() {
         ObjectNode pod = pod(
                 "p",
                 "'containers':[{'name':'c','livenessProbe':{'tcpSocket':{'port':1,'host':'db'}}}],"

@@ -87,7 +87,7 @@ class PolicyVersionsTest {
     }
 
     @Test
-    void aPolicyForScalesSeesAScale() {
+    void policyForTheScaleSubresourceReceivesAScale() {
         bind("validating", "apps/v1/*/scale", """
                 'validations':[{'expression':'object.kind == \\"Scale\\" && request.kind.kind == \\"Scale\\"','message':'no scale'},
                  {'expression':'object.spec.replicas <= 3','message':'too many'}]""");
@@ -98,7 +98,7 @@ class PolicyVersionsTest {
     }
 
     @Test
-    void aPolicyForScalesChangesTheReplicasOfTheObject() {
+    void policyForTheScaleSubresourceMutatesTheObjectsReplicas() {
         bind("mutating", "apps/v1/*/scale", """
                 'mutations':[{'patchType':'ApplyConfiguration','applyConfiguration':{'expression':
                  'Object{spec: Object.spec{replicas: object.spec.replicas - 1}}'}},
@@ -113,7 +113,7 @@ class PolicyVersionsTest {
     }
 
     @Test
-    void aPolicyChangesTheVersionThatItsRuleNames() {
+    void policyMutatesTheApiVersionThatItsRuleMatches() {
         bind("mutating", "autoscaling/v1/horizontalpodautoscalers", """
                 'mutations':[{'patchType':'ApplyConfiguration','applyConfiguration':{'expression':
                  'Object{spec: Object.spec{targetCPUUtilizationPercentage: object.spec.targetCPUUtilizationPercentage / 2}}'}}]""");
@@ -131,7 +131,7 @@ class PolicyVersionsTest {
     }
 
     @Test
-    void lookingAtAnotherVersionLeavesTheObjectAlone() {
+    void evaluatingAnotherApiVersionDoesNotModifyTheObject() {
         bind("validating", "autoscaling/v1/horizontalpodautoscalers", """
                 'validations':[{'expression':'object.spec.targetCPUUtilizationPercentage == 80'}]""");
         AdmissionRequest request = update("autoscaling", "v2", "horizontalpodautoscalers", "", AUTOSCALER);

@@ -73,7 +73,7 @@ class StoredPoliciesTest {
                 "~~|,'matchResources':{'objectSelector':SELECTOR}|'p' with binding 'b' denied request: failed to configure binding: objectSelector",
                 "~~|,'paramRef':{'selector':SELECTOR}|'p' with binding 'b' denied request: failed to configure binding: paramRef.selector"
             })
-    void aSelectorThatCannotBeReadIsAMisconfiguration(String ofPolicy, String ofBinding, String rejection) {
+    void invalidSelectorIsAMisconfiguration(String ofPolicy, String ofBinding, String rejection) {
         String constraints = ofPolicy.replace("SELECTOR", UNREADABLE);
         objects.put(KnownResources.VALIDATING_POLICIES, POLICY.formatted("Fail", constraints));
         objects.put(
@@ -92,7 +92,7 @@ class StoredPoliciesTest {
 
     @ParameterizedTest
     @CsvSource({"Deny,true,0", "Warn,false,1", "Audit,false,0"})
-    void aPolicyThatDoesNotCompileObeysItsBinding(String action, boolean isRejected, int warnings) {
+    void policyThatDoesNotCompileUsesTheActionsOfItsBinding(String action, boolean isRejected, int warnings) {
         String broken = POLICY.replace("{'expression':'true'}", "{'expression':'none.a == 1'}");
         objects.put(KnownResources.VALIDATING_POLICIES, broken.formatted("Fail", ""));
         objects.put(

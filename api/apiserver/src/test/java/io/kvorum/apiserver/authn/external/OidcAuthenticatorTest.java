@@ -107,7 +107,7 @@ class OidcAuthenticatorTest {
     }
 
     @Test
-    void usersHaveTheIssuersUrlInFrontUnlessThePrefixIsSet() throws Exception {
+    void usernamePrefixDefaultsToTheIssuerUrl() throws Exception {
         String token = issuer.token("'sub':'jane','email':'jane@example.com','groups':['dev','ops'],'jti':'7'");
         assertThat(known(byFlags(), token))
                 .isEqualTo(new Caller(
@@ -146,7 +146,7 @@ class OidcAuthenticatorTest {
     }
 
     @Test
-    void tokensOfOthersAreLeftToOthers() throws Exception {
+    void tokensOfOtherIssuersAreLeftToOtherAuthenticators() throws Exception {
         TokenAuthenticator tokens = byFlags();
         assertThat(tokens.check("an-opaque-token", List.of("api"))).isEmpty();
         assertThat(tokens.check("e30.eyJpc3MiOiJodHRwczovL290aGVyIn0.AA", List.of("api")))
@@ -207,7 +207,7 @@ class OidcAuthenticatorTest {
     }
 
     @Test
-    void aFileMapsClaimsByExpressions() throws Exception {
+    void configFileMapsClaimsWithExpressions() throws Exception {
         TokenAuthenticator tokens = byFile("""
                 claimValidationRules:
                 - expression: 'claims.exp - claims.iat <= 86400'

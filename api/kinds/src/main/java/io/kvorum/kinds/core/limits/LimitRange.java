@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The LimitRange kind. */
 public final class LimitRange implements Kind {
-    /** A container's default limit is its maximum, its default request its default limit or its minimum. */
+    /** Defaults a container's default limit to the maximum, and its default request to the default limit or else the minimum. */
     @Override
     public void setDefaults(ObjectNode range) {
         for (ObjectNode limit : objects(range, "spec", "limits")) {

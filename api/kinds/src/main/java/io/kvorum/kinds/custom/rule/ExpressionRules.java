@@ -27,7 +27,7 @@ public final class ExpressionRules {
     private final @Nullable ExpressionRules others;
     private final @Nullable ExpressionRules items;
 
-    /** @return empty for a schema without such rules */
+    /** @return empty if the schema has no CEL validation rules */
     public static Optional<ExpressionRules> of(JsonNode schema, boolean isResource) {
         return of(schema, schema, isResource);
     }

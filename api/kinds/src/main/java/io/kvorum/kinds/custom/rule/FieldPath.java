@@ -20,7 +20,7 @@ public record FieldPath(List<Step> steps, JsonNode schema) {
     /** @param isField whether the schema names it, unlike the key of a map */
     public record Step(String name, boolean isField) {}
 
-    /** @return empty for a path that the schema does not have */
+    /** @return empty if the path is not in the schema */
     public static Optional<FieldPath> of(String text, JsonNode schema) {
         List<Step> steps = new ArrayList<>();
         Matcher matcher = STEP.matcher(text);

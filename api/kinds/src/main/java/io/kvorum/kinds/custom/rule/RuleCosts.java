@@ -33,8 +33,8 @@ final class RuleCosts {
     }
 
     /**
-     * @param schema of the value that the rule is for
-     * @param copies how many such values an object can have; infinite where only the size of a request limits them
+     * @param schema the schema of the value that the rule validates
+     * @param copies the maximum number of such values in an object; infinite if only the request size limits it
      */
     void add(ValidationRule rule, JsonNode schema, double copies, ValidationPath at) {
         ValidationRule.Costs costs = rule.highestCosts(schema);

@@ -145,7 +145,7 @@ final class ValidationRule {
         return String.valueOf(e.getMessage()).startsWith("must evaluate") ? ofType : e.getMessage() + "";
     }
 
-    /** @param schema of the value */
+    /** @param schema the schema of the value */
     void check(JsonNode schema, JsonNode value, Before before, ValidationPath at, Evaluation evaluation) {
         ValidationErrors problems = evaluation.problems();
         Compiled known;

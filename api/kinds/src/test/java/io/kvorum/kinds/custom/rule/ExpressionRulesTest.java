@@ -88,7 +88,7 @@ final class ExpressionRulesTest {
     }
 
     @Test
-    void anElementIsComparedWithTheOneThatHadItsKeys() {
+    void listElementIsComparedWithTheOldElementWithTheSameKeys() {
         String rule = "{'rule':'self.port >= oldSelf.port','message':'lower'}";
         String before = "'ports':[{'name':'a','port':5},{'name':'b','port':1}]";
 
@@ -135,7 +135,7 @@ final class ExpressionRulesTest {
     }
 
     @Test
-    void aRuleThatCostsTooMuchIsNamed() {
+    void errorNamesTheRuleThatExceedsTheCostLimit() {
         String rule = "{'rule':'lists.range(9999).all(a, lists.range(9999).all(b, a + b >= 0))'}";
 
         assertThat(check("SPEC", rule + "," + rule, "'least':1", null))

@@ -59,7 +59,7 @@ public final class StatsFlags {
         Thread.sleep(Duration.ofSeconds(seconds));
     }
 
-    /** Percent of one core. */
+    /** Formats the CPU usage between two samples as a percentage of one core. */
     public static String percent(CpuUsage before, CpuUsage after) {
         long nanoseconds = after.getTimestamp() - before.getTimestamp();
         long used = after.getUsageCoreNanoSeconds().getValue()

@@ -10,7 +10,7 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code role grant-permission}: grants a key to a role. */
+/** The command {@code role grant-permission}: grants a role access to a key or key range. */
 @Command(
         name = "grant-permission",
         customSynopsis = "role grant-permission [options] <role name> <permission type> <key> [endkey]",

@@ -7,7 +7,7 @@ import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code role revoke-permission}: revokes a key from a role. */
+/** The command {@code role revoke-permission}: revokes a role's access to a key or key range. */
 @Command(
         name = "revoke-permission",
         customSynopsis = "role revoke-permission <role name> <key> [endkey]",

@@ -9,7 +9,7 @@ import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code user get}: gets detailed information of a user. */
+/** The command {@code user get}: shows the details of a user. */
 @Command(
         name = "get",
         customSynopsis = "user get <user name> [options]",

@@ -6,7 +6,7 @@ import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code user passwd}: changes password of user. */
+/** The command {@code user passwd}: changes a user's password. */
 @Command(
         name = "passwd",
         customSynopsis = "user passwd <user name> [options]",

@@ -35,7 +35,7 @@ public record KeyRangeArguments(ByteString key, ByteString end) {
                 key, arguments.size() > 1 ? ByteString.copyFromUtf8(arguments.get(1)) : ByteString.EMPTY);
     }
 
-    /** The arguments of a role's permission. */
+    /** Parses the key range arguments of a role permission. */
     public static KeyRangeArguments permission(List<String> arguments, boolean prefix, boolean fromKey) {
         if (prefix && fromKey) {
             throw Failure.badArguments("--from-key and --prefix flags are mutually exclusive");

@@ -93,7 +93,7 @@ public final class GetCommand extends Subcommand {
         };
     }
 
-    /** A target without an order means ascending. */
+    /** Returns the sort order, which is ascending if only a sort target is given. */
     private RangeRequest.SortOrder sortOrder() {
         return switch (order.toUpperCase(Locale.ROOT)) {
             case "ASCEND" -> RangeRequest.SortOrder.ASCEND;

@@ -10,7 +10,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code put}: puts the given key into the store, its value from the arguments or from standard input. */
+/** The command {@code put}: writes a key, with the value from the arguments or from standard input. */
 @Command(
         name = "put",
         customSynopsis = "put [options] <key> <value> (<value> can also be given from stdin)",

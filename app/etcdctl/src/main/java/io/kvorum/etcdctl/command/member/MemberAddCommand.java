@@ -12,7 +12,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code member add}: adds a member into the cluster. */
+/** The command {@code member add}: adds a member to the cluster. */
 @Command(
         name = "add",
         customSynopsis = "member add <memberName> [options]",

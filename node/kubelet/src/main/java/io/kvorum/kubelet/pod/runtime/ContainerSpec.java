@@ -194,7 +194,7 @@ public final class ContainerSpec {
         return Optional.ofNullable(security.getRunAsUser() == null ? ofPod.getRunAsUser() : security.getRunAsUser());
     }
 
-    /** @throws SetupFailed when the container must not run as root and would */
+    /** @throws SetupFailed if the container would run as root although that is forbidden */
     public void checkUser(Image image) {
         PodSecurityContext ofPod = requireNonNullElse(pod.getSpec().getSecurityContext(), new PodSecurityContext());
         Boolean nonRoot = security.getRunAsNonRoot() == null ? ofPod.getRunAsNonRoot() : security.getRunAsNonRoot();

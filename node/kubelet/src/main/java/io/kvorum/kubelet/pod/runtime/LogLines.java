@@ -17,7 +17,7 @@ final class LogLines {
 
     private LogLines() {}
 
-    /** The last lines, at most this many bytes; empty if there is no log. */
+    /** Returns the last lines of the log, up to {@code maxBytes}, or an empty string if there is no log. */
     static String tail(Path log, int maxBytes) {
         try (SeekableByteChannel file = Files.newByteChannel(log, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             long from = Math.max(0, file.size() - maxBytes - MARGIN_BYTES);

@@ -133,7 +133,7 @@ public final class RuntimeObserver {
         String written = status.getMountsList().stream()
                 .filter(mount -> mount.getContainerPath().equals(inside))
                 .map(Mount::getHostPath)
-                // A volume may be mounted at the same path; the message file is mounted after it, and over it.
+                // A volume may be mounted at the same path; the message file is mounted later and hides it.
                 .reduce((earlier, last) -> last)
                 .map(file -> tail(Path.of(file)))
                 .orElse("");

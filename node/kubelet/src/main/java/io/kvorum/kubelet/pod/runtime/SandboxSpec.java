@@ -89,7 +89,7 @@ public final class SandboxSpec {
         return Optional.ofNullable(spec.getHostnameOverride()).filter(name -> !name.isEmpty());
     }
 
-    /** Its fully qualified name, if it has a subdomain. */
+    /** Returns the pod's fully qualified domain name, if it has a subdomain. */
     public Optional<String> domainName(String clusterDomain) {
         return Optional.ofNullable(spec.getSubdomain())
                 .filter(subdomain -> !subdomain.isEmpty() && override().isEmpty())

@@ -63,7 +63,7 @@ public record AllocatedResources(Map<String, ResourceRequirements> byContainer) 
                                 .equals(ResourceAmounts.of(other.byContainer.get(each.getKey()))));
     }
 
-    /** The pod with these resources in place of its own. */
+    /** Returns the pod with its resources replaced by these. */
     public Pod in(Pod pod) {
         return new PodBuilder(pod)
                 .editSpec()

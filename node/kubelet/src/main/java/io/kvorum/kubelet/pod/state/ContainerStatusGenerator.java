@@ -49,7 +49,7 @@ public final class ContainerStatusGenerator {
                 .toList();
     }
 
-    /** Sorted by name. */
+    /** Returns the statuses sorted by container name. */
     List<ContainerStatus> containers(PodStatus before) {
         List<ContainerStatus> statuses =
                 sorted(situation.pod().getSpec().getContainers(), before.getContainerStatuses());
@@ -254,7 +254,7 @@ public final class ContainerStatusGenerator {
                         .formatted(goDuration(wait), container.getName(), pod.name(), pod.namespace(), pod.uid()));
     }
 
-    /** As Go prints it: 10s, 1m20s, 5m0s. */
+    /** Formats a duration as Go does: 10s, 1m20s, 5m0s. */
     static String goDuration(Duration duration) {
         long seconds = duration.toSeconds();
         return seconds < 60 ? seconds + "s" : seconds / 60 + "m" + seconds % 60 + "s";

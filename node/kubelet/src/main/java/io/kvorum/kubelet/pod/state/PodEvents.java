@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Records events about pods. Never blocks. */
 public interface PodEvents {
-    /** {@code container} is the name of the container it is about. */
+    /** Records a Normal event. {@code container} names the container that the event is about. */
     void normal(Pod pod, Optional<String> container, String reason, String message);
 
     void warning(Pod pod, Optional<String> container, String reason, String message);

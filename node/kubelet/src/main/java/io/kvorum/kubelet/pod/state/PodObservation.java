@@ -19,7 +19,7 @@ public record PodObservation(List<ObservedSandbox> sandboxes, List<ObservedConta
                 .toList();
     }
 
-    /** The sandbox that containers are started in; none if the newest is not ready. */
+    /** Returns the sandbox in which containers are started, or empty if the newest sandbox is not ready. */
     public Optional<ObservedSandbox> currentSandbox() {
         return sandboxes.stream().findFirst().filter(ObservedSandbox::ready);
     }
@@ -36,7 +36,7 @@ public record PodObservation(List<ObservedSandbox> sandboxes, List<ObservedConta
                 .findFirst();
     }
 
-    /** The newest container of that name in that sandbox. */
+    /** Returns the newest container with this name in the sandbox. */
     Optional<ObservedContainer> latestIn(String sandboxId, String name) {
         return containers.stream()
                 .filter(container ->

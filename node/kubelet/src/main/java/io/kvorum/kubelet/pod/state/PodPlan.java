@@ -72,7 +72,7 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         return new PodPlan(planning.actions, planning.wakeAt);
     }
 
-    /** The note of a pod-wide wait, such as one for volumes or the network. */
+    /** Identifies a wait that affects the whole pod, such as for volumes or the network. */
     public static final String WHOLE_POD = "";
 
     private static final class Planning {
@@ -316,7 +316,7 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
                     .forEach(old -> actions.add(new Action.RemoveSandbox(old.id())));
         }
 
-        /** Stops the main containers, then the sidecars from last to first, then the sandbox; true when nothing runs. */
+        /** Stops the main containers, then the sidecars in reverse order, then the sandbox. Returns true once nothing is running. */
         boolean end(Duration grace, Instant since) {
             List<Container> sidecars = pod.getSpec().getInitContainers().stream()
                     .filter(PodPhase::isSidecar)

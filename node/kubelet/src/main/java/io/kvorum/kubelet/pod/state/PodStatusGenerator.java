@@ -138,7 +138,7 @@ public final class PodStatusGenerator {
         return current;
     }
 
-    /** The init containers that keep the main ones from running. */
+    /** Returns the init containers that still block the main containers. */
     private List<String> unfinishedInits() {
         boolean begun = PodPhase.hasBegun(situation);
         return pod.getSpec().getInitContainers().stream()

@@ -125,7 +125,7 @@ final class CgroupReadings {
                         read(path, "blkio", "blkio.throttle.io_serviced"));
     }
 
-    /** Any process in it, by which its network can be found. */
+    /** Returns any process in the cgroup, through which its network can be found. */
     Optional<String> anyProcess(String path) {
         return read(path, "memory", "cgroup.procs").lines().findFirst();
     }

@@ -43,7 +43,7 @@ public final class KubeletMetrics {
         this.answeringNodes = answeringNodes;
     }
 
-    /** The Prometheus text of {@code /metrics}. */
+    /** Returns {@code /metrics} in the Prometheus text format. */
     public String text() {
         MetricsText text = new MetricsText()
                 .add("kubelet_node_name", labels("node", node.name()), 1)
@@ -101,7 +101,7 @@ public final class KubeletMetrics {
         }
     }
 
-    /** The Prometheus text of {@code /metrics/probes}. */
+    /** Returns {@code /metrics/probes} in the Prometheus text format. */
     public String probes() {
         MetricsText text = new MetricsText();
         probes.counted().forEach((result, count) -> {

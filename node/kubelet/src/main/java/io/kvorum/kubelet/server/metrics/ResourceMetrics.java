@@ -24,7 +24,7 @@ public final class ResourceMetrics {
         this.machine = machine;
     }
 
-    /** The Prometheus text of {@code /metrics/resource}. */
+    /** Returns {@code /metrics/resource} in the Prometheus text format. */
     public String text() {
         MetricsText text = new MetricsText();
         SortedMap<String, PodSum> pods = new TreeMap<>();

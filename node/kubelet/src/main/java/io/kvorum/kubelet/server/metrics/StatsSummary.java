@@ -159,7 +159,10 @@ public final class StatsSummary {
                 .put("usageCoreNanoSeconds", usedNanos);
     }
 
-    /** @return nothing, or the field {@code network}: the figures of the main interface, then of each */
+    /**
+     * @return an object that is empty or has the field {@code network}: the statistics of the main interface, then those of each
+     *     interface
+     */
     private static ObjectNode network(List<NetworkReadings> interfaces, String main, Instant now) {
         ObjectNode holder = JsonNodeFactory.instance.objectNode();
         if (interfaces.isEmpty()) {

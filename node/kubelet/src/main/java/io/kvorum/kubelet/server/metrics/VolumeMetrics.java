@@ -95,7 +95,8 @@ public final class VolumeMetrics {
             return Optional.empty();
         }
         long[] numbers = Arrays.stream(figures.strip().split(" "))
-                .mapToLong(figure -> new BigInteger(figure).longValue()) // some stat(1) write -1 without its sign
+                .mapToLong(figure ->
+                        new BigInteger(figure).longValue()) // some stat(1) implementations print -1 as unsigned
                 .toArray();
         long blockBytes = numbers[0];
         Usage bytes =

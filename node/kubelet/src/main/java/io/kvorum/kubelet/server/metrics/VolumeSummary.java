@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class VolumeSummary {
     private VolumeSummary() {}
 
-    /** @param known by claim */
+    /** @param known the volume statistics, keyed by claim */
     static ArrayNode of(Pod pod, SortedMap<ObjectKey, VolumeStatistics> known, Instant now) {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
         for (Volume volume : pod.getSpec().getVolumes()) {

@@ -43,7 +43,7 @@ class ContainerMountsTest {
     }
 
     @Test
-    void aReadOnlyVolumeIsMountedSoThoughTheMountIsNot() {
+    void readOnlyVolumeIsMountedReadOnlyEvenIfTheVolumeMountIsWritable() {
         assertThat(mount(container(null), new PreparedVolume(directory, true)).getReadonly())
                 .isTrue();
     }

@@ -123,7 +123,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void theNodeMayConfineContainersThatNameNoSeccompProfile() {
+    void nodeCanApplyADefaultSeccompProfile() {
         SeccompProfiles usual = new SeccompProfiles(Path.of("/profiles"), false);
         SeccompProfiles strict = new SeccompProfiles(Path.of("/profiles"), true);
 

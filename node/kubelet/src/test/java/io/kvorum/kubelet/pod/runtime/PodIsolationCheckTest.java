@@ -83,7 +83,7 @@ class PodIsolationCheckTest {
     }
 
     @Test
-    void groupsAreStrictOnlyWhereTheRuntimeKeepsToThem() {
+    void strictSupplementalGroupsRequireRuntimeSupport() {
         Pod strict = new PodBuilder(pod(spec -> {}))
                 .editSpec()
                 .withNewSecurityContext()

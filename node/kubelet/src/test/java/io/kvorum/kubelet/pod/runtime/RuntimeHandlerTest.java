@@ -19,7 +19,7 @@ class RuntimeHandlerTest {
     }
 
     @Test
-    void aPodIsRunByTheHandlerOfItsClass() {
+    void podUsesTheHandlerOfItsRuntimeClass() {
         objects.runtimeHandlers.put("gpu", "nvidia");
 
         assertThat(RuntimeHandler.of(ofClass("gpu"), objects)).isEqualTo("nvidia");

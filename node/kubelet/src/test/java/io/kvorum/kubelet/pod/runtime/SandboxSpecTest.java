@@ -38,7 +38,7 @@ class SandboxSpecTest {
     }
 
     @Test
-    void aPodMayHaveItsFullNameAsHostname() {
+    void podCanUseItsFqdnAsHostname() {
         pod.getSpec().setHostname("till-1");
         pod.getSpec().setSubdomain("tills");
         assertThat(config().getHostname()).isEqualTo("till-1");

@@ -200,7 +200,7 @@ class PodPlanTest {
     }
 
     @Test
-    void theGraceOfADeletionIsNotGrantedAgainByARestartedAgent() {
+    void kubeletRestartDoesNotResetTheDeletionGracePeriod() {
         PodPlan plan = new PodFixture()
                 .intent(new DesiredState.Delete(GRACE, NOW.minusSeconds(20)))
                 .main("a")
@@ -216,7 +216,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aPostStartHookHoldsBackTheContainersAfterIt() {
+    void postStartHookBlocksSubsequentContainers() {
         PodFixture pod = new PodFixture().mainWithPostStart("a").main("b").sandbox(0, true);
         assertThat(pod.plan().actions()).containsExactly(start("a", 0, Duration.ZERO));
 
@@ -230,7 +230,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aDebuggerStartsOnceInARunningPodAndIsNeverRestarted() {
+    void ephemeralContainerStartsOnceInARunningPodAndIsNeverRestarted() {
         PodFixture pod =
                 new PodFixture().main("a").debugger("d").sandbox(0, true).running("a", 0);
         assertThat(pod.plan().actions()).containsExactly(start("d", 0, Duration.ZERO));

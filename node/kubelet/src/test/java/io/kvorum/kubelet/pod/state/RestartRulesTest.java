@@ -50,7 +50,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void anExitCodeThatARuleNamesIsRestartedWhateverThePolicy() {
+    void exitCodeThatMatchesARuleCausesARestartRegardlessOfPolicy() {
         Container trainer = withRule("a", "Never", "In", 42);
         PodFixture retried = pod("Never").main(trainer).exited("a", 0, 42);
         assertThat(retried.plan().actions()).containsExactly(startedAgain("a"));

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class DiskReadingsTest {
     @Test
-    void bothVersionsOfCgroupsGiveTheSameNames() {
+    void cgroupV1AndV2ProduceTheSameNames() {
         List<DiskReadings> unified = DiskReadings.ofUnified("""
             8:0 rbytes=4096 wbytes=8192 rios=1 wios=2 dbytes=0 dios=0
             7:0

@@ -20,7 +20,7 @@ class KubeletMetricsTest {
             "h1", "10.0.0.1", List.of(), "v1.36.0", "", false, new TreeMap<>(), new TreeMap<>(), List.of(), List.of());
 
     @Test
-    void checksAreCountedAsLongAsTheirPodIsHere() {
+    void probesAreCountedWhileTheirPodExists() {
         ProbeResults results = new ProbeResults();
         try (CriClient unused = new CriClient(Path.of("/nowhere"))) {
             KubeletMetrics metrics = new KubeletMetrics(

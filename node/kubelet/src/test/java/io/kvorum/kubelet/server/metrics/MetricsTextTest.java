@@ -30,7 +30,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void bothVersionsOfCgroupsGiveTheSameNames() throws IOException {
+    void cgroupV1AndV2ProduceTheSameNames() throws IOException {
         write("cgroup.controllers", "cpu memory");
         write("pod/cpu.stat", "usage_usec 2000000\nnr_periods 5\nnr_throttled 2\nthrottled_usec 500000\n");
         write("pod/memory.stat", "anon 100\nfile 50\ninactive_file 30\n");
@@ -56,7 +56,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void theLoopbackIsNoNetwork() {
+    void loopbackIsExcludedFromNetworkMetrics() {
         assertThat(NetworkReadings.parse("""
             Inter-|   Receive                                                |  Transmit
              face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed

@@ -36,7 +36,7 @@ class VolumeMetricsTest {
     }
 
     @Test
-    void aVolumeThatCannotBeReadHidesNoOther() {
+    void unreadableVolumeDoesNotHideOtherVolumes() {
         assertThat(text(Map.of(
                         new ObjectKey("shop", "gone"),
                         directory.resolve("gone"),
