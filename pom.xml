@@ -60,6 +60,7 @@
     <module>cluster/snapshots</module>
     <module>cluster/datastore</module>
     <module>cluster/manifests</module>
+    <module>cluster/status</module>
     <module>app/control-plane</module>
     <module>app/server</module>
     <module>app/etcdctl</module>
@@ -591,6 +592,11 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>datastore</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>status</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -43,6 +43,8 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.health.HealthComponents;
+import io.kvorum.server.health.ServerContext;
 import io.kvorum.server.host.C2CompilerPriority;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.KubeletStartup;
@@ -65,6 +67,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -220,8 +223,13 @@ public final class Server implements AutoCloseable {
                 files.names(),
                 token,
                 certificateListener(certificates, events)));
+        List<ServerComponent> health = HealthComponents.create(new ServerContext(
+                config, certificates, serverStore(), membership, api, events, snapshots, plane.metrics(), clock));
+        health.forEach(this::started);
+        List<ServerComponent> routed = new ArrayList<>(List.of(membership, secrets, snapshots, upkeep));
+        routed.addAll(health);
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
-                .of(token::password, api, upkeep::joinedBy, tunnels, List.of(membership, secrets, snapshots, upkeep));
+                .of(token::password, api, upkeep::joinedBy, tunnels, routed);
         listen(certificates, upkeep.servingKeys(), supervisor);
         if (tunnels != null) {
             parts.started("node tunnels", tunnels);
@@ -229,6 +237,7 @@ public final class Server implements AutoCloseable {
         writeKubeconfig(certificates);
         upkeep.start();
         membership.start();
+        health.forEach(ServerComponent::start);
         return new Serving(api, events, membership, snapshots);
     }
 

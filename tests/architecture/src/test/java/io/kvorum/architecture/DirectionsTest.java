@@ -149,6 +149,22 @@ class DirectionsTest {
                         "secretsencryption",
                         "certificates",
                         "snapshots"));
+        modules.put(
+                "status",
+                Set.of(
+                        "model",
+                        "files",
+                        "pki",
+                        "http",
+                        "mvcc",
+                        "raft",
+                        "store",
+                        "engine",
+                        "supervisor",
+                        "client",
+                        "membership",
+                        "certificates",
+                        "snapshots"));
         modules.put("manifests", Set.of("model", "apimachinery", "client", "supervisor"));
         modules.put(
                 "controlplane",
@@ -185,6 +201,7 @@ class DirectionsTest {
                         "snapshots",
                         "etcdctl",
                         "crictl",
+                        "status",
                         "server"));
         modules.put("testkit", Set.of("model", "controlplane"));
         return modules;

@@ -1,0 +1,71 @@
+package io.kvorum.status;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of the cluster as one server sees it.
+ *
+ * @param reportedBy the name of that server
+ * @param problems one sentence for each reason why the cluster is not healthy
+ * @param nextExpiry the certificate that expires first
+ */
+public record ClusterStatus(
+        Instant time,
+        String reportedBy,
+        Health health,
+        List<String> problems,
+        Quorum quorum,
+        List<Server> servers,
+        List<Node> nodes,
+        Datastore datastore,
+        Snapshots snapshots,
+        @Nullable Certificate nextExpiry) {
+    public ClusterStatus {
+        problems = List.copyOf(problems);
+        servers = List.copyOf(servers);
+        nodes = List.copyOf(nodes);
+    }
+
+    /** The overall result. */
+    public enum Health {
+        HEALTHY,
+        /** Writes work, but something needs attention. */
+        DEGRADED,
+        /** Writes do not work. */
+        UNAVAILABLE
+    }
+
+    /** The availability of the datastore. {@code toleratedFailures} is the number of further servers that may fail. */
+    public record Quorum(
+            boolean isPresent, @Nullable String leader, int voters, int reachableVoters, int toleratedFailures) {}
+
+    /** A server. {@code lagEntries} is the number of committed entries that it has not applied, if known. */
+    public record Server(
+            String name,
+            String address,
+            String role,
+            boolean isReachable,
+            @Nullable String version,
+            @Nullable Long lagEntries) {}
+
+    /** A Node. Without a quorum, its state comes from this server's replica. */
+    public record Node(String name, boolean isReady, String roles, String version) {}
+
+    /** The datastore's kind and size. A size is null if the datastore does not report it. */
+    public record Datastore(
+            String kind, @Nullable Long sizeBytes, @Nullable Long quotaBytes) {}
+
+    /** The times of the last verified snapshots, and the last restore test. Each is null if there is none. */
+    public record Snapshots(
+            @Nullable Instant local,
+            @Nullable Instant s3,
+            @Nullable RestoreTest restoreTest) {}
+
+    /** The result of a scheduled test restore of the newest snapshot. */
+    public record RestoreTest(Instant time, String snapshot, boolean isPassed, String message) {}
+
+    /** A certificate and its expiry. */
+    public record Certificate(String name, Instant expires) {}
+}
