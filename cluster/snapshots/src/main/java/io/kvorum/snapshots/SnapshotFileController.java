@@ -67,11 +67,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         record End() implements Happening {}
     }
 
-    /** Starts syncing the objects with the service's snapshots. */
-    public void start(SnapshotService service) {
-        start(new Present(() -> service.list(Optional.empty()), () -> service.listBucket(BucketRequest.AS_SET)));
-    }
-
+    /** Starts syncing the objects with the existing snapshots. */
     void start(Present present) {
         thread = Optional.of(Thread.ofVirtual().name("snapshot-records").start(() -> run(present)));
         tell(new Happening.Look());

@@ -6,15 +6,15 @@ import java.time.Duration;
 
 /** Receives the results of snapshot operations. Called on the saving thread; must not throw or block. */
 public interface SnapshotObserver {
-    void saved(SavedSnapshot snapshot, Duration took);
+    default void saved(SavedSnapshot snapshot, Duration took) {}
 
-    void failed(FailedSnapshot failed, Duration took);
+    default void failed(FailedSnapshot failed, Duration took) {}
 
-    void uploaded(BucketSnapshot copy, Duration took);
+    default void uploaded(BucketSnapshot copy, Duration took) {}
 
-    void uploadFailed(FailedSnapshot failed, Duration took);
+    default void uploadFailed(FailedSnapshot failed, Duration took) {}
 
-    void deleted(SavedSnapshot snapshot);
+    default void deleted(SavedSnapshot snapshot) {}
 
-    void deleted(BucketSnapshot copy);
+    default void deleted(BucketSnapshot copy) {}
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
  * @param retention the number of snapshots kept per prefix
  * @param isForS3 true if they are also uploaded to S3
  * @param isOwnDirectory true for the default directory, which is created if it is missing
+ * @param stateDirectory the directory for the snapshot history and for restore tests
  */
 public record SnapshotSettings(
         boolean isScheduled,
@@ -21,4 +22,5 @@ public record SnapshotSettings(
         boolean isOwnDirectory,
         boolean isCompressed,
         boolean isForS3,
-        S3Options s3) {}
+        S3Options s3,
+        Path stateDirectory) {}

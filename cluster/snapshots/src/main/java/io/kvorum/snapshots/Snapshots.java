@@ -2,6 +2,7 @@ package io.kvorum.snapshots;
 
 import io.kvorum.model.Sha256;
 import io.kvorum.snapshot.PointInTimeContent;
+import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.Route.Access;
@@ -20,6 +21,8 @@ public final class Snapshots implements ServerComponent {
     private final SnapshotFileController records;
     private final SnapshotService service;
     private final SnapshotEndpoint endpoint;
+    private final NewestSnapshot newest;
+    private final SnapshotMonitor monitor;
 
     /**
      * Starts the schedule, if it is enabled.
@@ -39,7 +42,10 @@ public final class Snapshots implements ServerComponent {
         var clock = InstantSource.system();
         this.records =
                 new SnapshotFileController(cluster, new SnapshotEvents(cluster, node, clock, new SecureRandom()), node);
-        var observers = new SnapshotObservers(List.of(new SnapshotMetrics(metrics), records));
+        var history = new SnapshotHistory(settings.stateDirectory().resolve("snapshot-history.json"));
+        this.newest = new NewestSnapshot(new SnapshotCatalogue(settings.directory()), node);
+        this.monitor = new SnapshotMonitor(settings, node, newest, history, clock);
+        var observers = new SnapshotObservers(List.of(monitor, new SnapshotMetrics(metrics), records));
         this.service = new SnapshotService(
                 store,
                 settings,
@@ -47,6 +53,11 @@ public final class Snapshots implements ServerComponent {
                 clock,
                 new SnapshotService.Cluster(cluster, observers, password));
         this.endpoint = new SnapshotEndpoint(service, node);
+    }
+
+    /** Returns within a fraction of a second, and needs neither the datastore nor S3. It also works before {@link #start}. */
+    public SnapshotHealth health() {
+        return monitor.health();
     }
 
     @Override
@@ -62,7 +73,10 @@ public final class Snapshots implements ServerComponent {
     /** Starts syncing the ETCDSnapshotFile objects. */
     @Override
     public void start() {
-        records.start(service);
+        newest.refresh();
+        records.start(new SnapshotFileController.Present(
+                () -> service.list(Optional.empty()),
+                () -> monitor.observeListing(() -> service.listBucket(BucketRequest.AS_SET))));
     }
 
     @Override

@@ -29,7 +29,16 @@ class UpgradeSnapshotTest {
     private List<String> savedAfter(boolean isEnabled, long sizeBytes, long second) throws InterruptedException {
         Path snapshots = directory.resolve("snapshots");
         var settings = new SnapshotSettings(
-                isEnabled, "etcd-snapshot", "0 * * * *", 5, snapshots, true, false, false, S3Options.of(Map.of()));
+                isEnabled,
+                "etcd-snapshot",
+                "0 * * * *",
+                5,
+                snapshots,
+                true,
+                false,
+                false,
+                S3Options.of(Map.of()),
+                directory);
         UpgradeSnapshot.save(
                 settings, "h1", "token", () -> new Content(directory, sizeBytes), Instant.ofEpochSecond(second));
         return new SnapshotCatalogue(snapshots)

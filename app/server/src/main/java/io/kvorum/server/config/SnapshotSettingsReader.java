@@ -20,7 +20,8 @@ public final class SnapshotSettingsReader {
     }
 
     SnapshotSettings read() {
-        Path own = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server/db/snapshots");
+        Path database = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server/db");
+        Path own = database.resolve("snapshots");
         Path directory = settings.find(ServerOptions.ETCD_SNAPSHOT_DIR)
                 .map(Path::toAbsolutePath)
                 .orElse(own);
@@ -38,7 +39,8 @@ public final class SnapshotSettingsReader {
                 directory.equals(own),
                 settings.isOn(ServerOptions.ETCD_SNAPSHOT_COMPRESS),
                 settings.isOn(ServerOptions.ETCD_S3),
-                s3());
+                s3(),
+                database);
     }
 
     /**

@@ -22,6 +22,25 @@ public sealed interface CronTimes {
     /** Returns the first scheduled time after now. */
     Optional<Instant> next(Instant now);
 
+    /** Returns the longest gap between scheduled times in the coming eight days; empty if the schedule never fires. */
+    default Optional<Duration> longestInterval(Instant now) {
+        Instant end = now.plus(Duration.ofDays(8));
+        Optional<Instant> from = last(now).or(() -> next(now));
+        Duration longest = Duration.ZERO;
+        // The bound covers a schedule that fires every minute.
+        for (int i = 0;
+                i < 12_000
+                        && from.isPresent()
+                        && (longest.isZero() || from.get().isBefore(end));
+                i++) {
+            Optional<Instant> to = next(from.get());
+            Duration gap = Duration.between(from.get(), to.orElse(from.get()));
+            longest = gap.compareTo(longest) > 0 ? gap : longest;
+            from = to;
+        }
+        return longest.isZero() ? Optional.empty() : Optional.of(longest);
+    }
+
     /** @throws IllegalArgumentException if the text cannot be parsed */
     static CronTimes parse(String text, ZoneId zone) {
         String stripped = text.strip();

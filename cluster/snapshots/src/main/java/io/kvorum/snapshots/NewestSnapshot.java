@@ -1,0 +1,62 @@
+package io.kvorum.snapshots;
+
+import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
+import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the newest snapshot that this server saved and verified. The directory can be on an unresponsive network file system, so a slow
+ * listing continues in the background and the caller gets the previous result. Thread-safe.
+ */
+final class NewestSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger(NewestSnapshot.class);
+    private static final Duration TIMEOUT = Duration.ofMillis(250);
+
+    private final SnapshotCatalogue catalogue;
+    private final String node;
+    private volatile Optional<SavedSnapshot> newest = Optional.empty();
+    private @Nullable Thread listing;
+
+    NewestSnapshot(SnapshotCatalogue catalogue, String node) {
+        this.catalogue = catalogue;
+        this.node = node;
+    }
+
+    Optional<SavedSnapshot> find() {
+        try {
+            refresh().join(TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return newest;
+    }
+
+    /** Starts a listing unless one is in progress. A blocked file operation would occupy the carrier of a virtual thread. */
+    synchronized Thread refresh() {
+        if (listing == null || !listing.isAlive()) {
+            listing = Thread.ofPlatform().name("snapshot-list").daemon().start(this::list);
+        }
+        return listing;
+    }
+
+    /** Lists the directory on the calling thread, without a timeout. */
+    Optional<SavedSnapshot> list() {
+        Optional<SavedSnapshot> found = Optional.empty();
+        try {
+            found = catalogue.list().stream()
+                    .filter(each -> each.particulars()
+                            .filter(details -> details.node().equals(node))
+                            .isPresent())
+                    .reduce((earlier, later) -> later);
+        } catch (SnapshotInaccessible e) {
+            LOG.atDebug().setCause(e).log("failed to list the snapshots");
+        }
+        newest = found;
+        return found;
+    }
+}
