@@ -221,6 +221,16 @@ public final class EmbeddedStore implements Store {
         return applier.slowApplies();
     }
 
+    /** The number of this member's proposals that wait for their result. */
+    public long pendingProposals() {
+        return waiters.count();
+    }
+
+    /** The number of this member's proposals that the log did not commit, or whose outcome is unknown. */
+    public long failedProposals() {
+        return proposer.failures();
+    }
+
     /** Returns true if this member's database file was found to be corrupt. */
     public boolean isDamaged() {
         return isDamaged.get();

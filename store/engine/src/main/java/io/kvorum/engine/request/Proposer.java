@@ -16,6 +16,7 @@ import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes commands to the Raft log and reports when this member has applied them. Thread-safe. */
@@ -24,6 +25,7 @@ public final class Proposer {
     private final ReplicatedLog log;
     private final InstantSource clock;
     private final Parts parts;
+    private final LongAdder failures = new LongAdder();
 
     public Proposer(EngineConfig config, ReplicatedLog log, InstantSource clock, Parts parts) {
         this.config = config;
@@ -68,13 +70,27 @@ public final class Proposer {
         });
     }
 
-    private static StoreException timedOut(Duration deadline) {
-        return new StoreException.TimedOut("a write", deadline);
+    /** The number of proposals that the log did not commit, or whose outcome is unknown. */
+    public long failures() {
+        return failures.sum();
+    }
+
+    private StoreException failed(StoreException failure) {
+        failures.increment();
+        return failure;
+    }
+
+    private StoreException timedOut(Duration deadline) {
+        return failed(new StoreException.TimedOut("a write", deadline));
     }
 
     /** Returns a waiter, which the caller must close once it has the result. */
     private Waiters.Waiter enter(Command command, @Nullable Fence fence) {
-        parts.health().rejectWritesUnlessServing();
+        try {
+            parts.health().rejectWritesUnlessServing();
+        } catch (StoreException e) {
+            throw failed(e);
+        }
         Entry.Id id = parts.waiters().nextId();
         Bytes entry = EntryCodec.encode(
                 new Entry(id, clock.instant(), fence == null ? 0 : fence.term(), command),
@@ -87,6 +103,7 @@ public final class Proposer {
         try {
             log.propose(waiter);
         } catch (RuntimeException e) {
+            failures.increment();
             waiter.close();
             throw e;
         }
@@ -114,8 +131,8 @@ public final class Proposer {
             }
             case ProposalResult.Deposed deposed ->
                 throw new StoreException.Deposed(fence == null ? new Fence(0) : fence, deposed.term());
-            case ProposalResult.Rejected rejected -> throw exception(rejected.rejection());
-            case ProposalResult.Lost lost -> throw new StoreException.OutcomeUnknown(lost.reason());
+            case ProposalResult.Rejected rejected -> throw failed(exception(rejected.rejection()));
+            case ProposalResult.Lost lost -> throw failed(new StoreException.OutcomeUnknown(lost.reason()));
         };
     }
 

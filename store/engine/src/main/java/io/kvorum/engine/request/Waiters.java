@@ -39,6 +39,10 @@ public final class Waiters {
         this.maxBytes = maxBytes;
     }
 
+    public int count() {
+        return count.get();
+    }
+
     public Entry.Id nextId() {
         return new Entry.Id(run, lastNumber.incrementAndGet());
     }
