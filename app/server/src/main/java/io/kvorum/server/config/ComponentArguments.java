@@ -160,12 +160,35 @@ final class ComponentArguments {
                         byFailover(FailoverProfile::nodeGrace, "s"),
                         "Time without a heartbeat before a node is marked unreachable"),
                 argument("node-cidr-mask-size", "integer", "", "Prefix length of each node's pod CIDR"),
-                argument("node-cidr-mask-size-ipv4", "integer", "", "Overrides node-cidr-mask-size"));
+                argument("node-cidr-mask-size-ipv4", "integer", "", "Overrides node-cidr-mask-size"),
+                metricsAddress(),
+                metricsPort(10257));
+    }
+
+    static List<ComponentArgument> scheduler() {
+        return List.of(metricsAddress(), metricsPort(10259));
+    }
+
+    private static ComponentArgument metricsAddress() {
+        return argument("bind-address", "IP address", "127.0.0.1", "Address of the metrics and health endpoints");
+    }
+
+    private static ComponentArgument metricsPort(int port) {
+        return argument(
+                "secure-port", "integer", port, "HTTPS port of the metrics and health endpoints; 0 disables them");
     }
 
     static List<ComponentArgument> helmController() {
         return List.of(argument(
                 "job-resources", "JSON", "", "Resource requests and limits of the Jobs that install HelmCharts"));
+    }
+
+    static List<ComponentArgument> kubeProxy() {
+        return List.of(argument(
+                "metrics-bind-address",
+                "address",
+                "127.0.0.1:10249",
+                "IP address and optional port of the service proxy's metrics endpoint; empty disables it"));
     }
 
     static List<ComponentArgument> kubelet() {

@@ -71,8 +71,9 @@ public final class NodeOptions {
             .arguments(ComponentArguments::kubelet)
             .help(
                     "Kubelet argument, as key=value; the kubelet also reads KubeletConfiguration files in agent/etc/kubelet.conf.d");
-    static final Option<String> KUBE_PROXY_ARG =
-            NODE.flag("kube-proxy-arg", ARGUMENTS).ignored().help("Service proxy argument, as key=value");
+    static final Option<String> KUBE_PROXY_ARG = NODE.flag("kube-proxy-arg", ARGUMENTS)
+            .arguments(ComponentArguments::kubeProxy)
+            .help("Service proxy argument, as key=value");
     static final Option<Boolean> PROTECT_KERNEL_DEFAULTS = NODE.flag("protect-kernel-defaults", BOOLEAN)
             .ignored()
             .help("Fail if kernel settings differ from the kubelet's defaults");

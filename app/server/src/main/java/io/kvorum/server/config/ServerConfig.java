@@ -191,6 +191,7 @@ public record ServerConfig(
             ContainerDefaults containers,
             @Nullable Path resolvConf,
             Map<String, String> kubeletArguments,
+            Map<String, String> proxyArguments,
             Path registriesFile,
             boolean usesMirrorsAlone,
             boolean prefersBundledPrograms,
@@ -200,6 +201,7 @@ public record ServerConfig(
             labels = List.copyOf(labels);
             taints = List.copyOf(taints);
             kubeletArguments = Map.copyOf(kubeletArguments);
+            proxyArguments = Map.copyOf(proxyArguments);
             startAnnotations = Collections.unmodifiableSortedMap(new TreeMap<>(startAnnotations));
         }
     }

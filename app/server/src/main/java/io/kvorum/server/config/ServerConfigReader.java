@@ -287,6 +287,7 @@ public final class ServerConfigReader {
                 new ContainerDefaults(settings.get(NodeOptions.DEFAULT_RUNTIME), settings.get(NodeOptions.SNAPSHOTTER)),
                 settings.find(NodeOptions.RESOLV_CONF).orElse(null),
                 arguments(NodeOptions.KUBELET_ARG),
+                arguments(NodeOptions.KUBE_PROXY_ARG),
                 settings.get(NodeOptions.PRIVATE_REGISTRY),
                 settings.isOn(NodeOptions.DISABLE_DEFAULT_REGISTRY_ENDPOINT),
                 settings.isOn(NodeOptions.PREFER_BUNDLED_BIN),

@@ -158,8 +158,10 @@ public final class ServerOptions {
             .alias("kube-controller-arg")
             .arguments(ComponentArguments::controllerManager)
             .help("Controller manager argument, as key=value");
-    static final Option<String> KUBE_SCHEDULER_ARG =
-            COMPONENTS.flag("kube-scheduler-arg", ARGUMENTS).ignored().help("Scheduler argument, as key=value");
+    static final Option<String> KUBE_SCHEDULER_ARG = COMPONENTS
+            .flag("kube-scheduler-arg", ARGUMENTS)
+            .arguments(ComponentArguments::scheduler)
+            .help("Scheduler argument, as key=value");
     static final Option<String> KUBE_CLOUD_CONTROLLER_MANAGER_ARG = COMPONENTS
             .flag("kube-cloud-controller-manager-arg", ARGUMENTS)
             .alias("kube-cloud-controller-arg")

@@ -48,6 +48,8 @@ final class OptionReferenceTest {
         arguments(ServerOptions.KUBE_APISERVER_ARG, ComponentArguments.apiServer());
         arguments(ServerOptions.ETCD_ARG, ComponentArguments.etcd());
         arguments(ServerOptions.KUBE_CONTROLLER_MANAGER_ARG, ComponentArguments.controllerManager());
+        arguments(ServerOptions.KUBE_SCHEDULER_ARG, ComponentArguments.scheduler());
+        arguments(NodeOptions.KUBE_PROXY_ARG, ComponentArguments.kubeProxy());
         arguments(ServerOptions.HELM_CONTROLLER_ARG, ComponentArguments.helmController());
         kubeletArguments();
         ignoredFlags();

@@ -257,7 +257,7 @@ class ServerConfigTest {
                 .satisfiesExactlyInAnyOrder(
                         text -> assertThat(text)
                                 .startsWith("--kubelet-arg=node-status-update-frequency is accepted but does nothing"),
-                        text -> assertThat(text).startsWith("--kube-proxy-arg is accepted but does nothing"),
+                        text -> assertThat(text).startsWith("--kube-proxy-arg=v is accepted but does nothing"),
                         text -> assertThat(text).startsWith("--kube-apiserver-arg=feature-gates is accepted but"));
     }
 
