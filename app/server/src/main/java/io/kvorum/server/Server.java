@@ -96,6 +96,9 @@ public final class Server implements AutoCloseable {
     private final InstantSource clock = InstantSource.system();
     private long begun;
     private ShutdownStack parts = new ShutdownStack();
+    /** Null for embedded etcd. */
+    private @Nullable SelectedDatastore datastore;
+
     private @Nullable ServerStore store;
     private @Nullable HttpsServer listener;
     /** Holds the API port while the server restarts in-process. */
@@ -155,9 +158,10 @@ public final class Server implements AutoCloseable {
         if (meanwhile == null) {
             ServerPorts.rejectTaken(config.listener());
         }
-        ServerStore store = SelectedDatastore.of(config.datastoreSettings())
-                .<ServerStore>map(datastore -> new ExternalDatastore(config, datastore, parts, clock))
-                .orElseGet(() -> new EmbeddedEtcd(config, parts, clock));
+        datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
+        ServerStore store = datastore == null
+                ? new EmbeddedEtcd(config, parts, clock)
+                : new ExternalDatastore(config, datastore, parts, clock);
         this.store = store;
         @Nullable NodeRuntime runtime = config.runsAgent() ? startRuntime() : null;
         ServerFiles files = store.prepare();
@@ -223,8 +227,18 @@ public final class Server implements AutoCloseable {
                 files.names(),
                 token,
                 certificateListener(certificates, events)));
-        List<ServerComponent> health = HealthComponents.create(new ServerContext(
-                config, certificates, serverStore(), membership, api, events, snapshots, plane.metrics(), clock));
+        List<ServerComponent> health = HealthComponents.create(
+                new ServerContext(
+                        config,
+                        certificates,
+                        serverStore(),
+                        membership,
+                        api,
+                        events,
+                        snapshots,
+                        plane.metrics(),
+                        clock),
+                datastore);
         health.forEach(this::started);
         List<ServerComponent> routed = new ArrayList<>(List.of(membership, secrets, snapshots, upkeep));
         routed.addAll(health);

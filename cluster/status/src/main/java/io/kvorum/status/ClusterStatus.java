@@ -41,7 +41,12 @@ public record ClusterStatus(
     public record Quorum(
             boolean isPresent, @Nullable String leader, int voters, int reachableVoters, int toleratedFailures) {}
 
-    /** A server. {@code lagEntries} is the number of committed entries that it has not applied, if known. */
+    /**
+     * A server.
+     *
+     * @param role {@code leader}, {@code follower} or {@code learner}
+     * @param lagEntries the number of committed entries that it has not applied, if known
+     */
     public record Server(
             String name,
             String address,
@@ -55,7 +60,19 @@ public record ClusterStatus(
 
     /** The datastore's kind and size. A size is null if the datastore does not report it. */
     public record Datastore(
-            String kind, @Nullable Long sizeBytes, @Nullable Long quotaBytes) {}
+            String kind, @Nullable Long sizeBytes, @Nullable Long quotaBytes) {
+        static final String ETCD = "etcd";
+
+        /** Returns true for embedded etcd, the only datastore that needs a majority of the servers. */
+        public boolean isReplicated() {
+            return kind.equals(ETCD);
+        }
+
+        /** Returns true for a database server or an external etcd, of which the servers take no snapshots. */
+        public boolean isExternal() {
+            return !isReplicated() && !kind.equals("SQLite");
+        }
+    }
 
     /** The times of the last verified snapshots, and the last restore test. Each is null if there is none. */
     public record Snapshots(

@@ -1,22 +1,22 @@
 package io.kvorum.server.health;
 
-import io.kvorum.status.ClusterStatus;
+import io.kvorum.datastore.SelectedDatastore;
+import io.kvorum.status.StatusService;
 import io.kvorum.supervisor.ServerComponent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the components that report health. The server serves their routes, and starts them once it listens, which may be
  * without a quorum. */
 public final class HealthComponents {
     private HealthComponents() {}
 
-    public static List<ServerComponent> create(ServerContext context) {
-        Supplier<ClusterStatus> status = () -> {
-            throw new UnsupportedOperationException("the status is not collected yet");
-        };
-        List<ServerComponent> components = new ArrayList<>();
-        components.addAll(StatusPageStartup.create(context, status));
+    /** @param datastore null for embedded etcd */
+    public static List<ServerComponent> create(ServerContext context, @Nullable SelectedDatastore datastore) {
+        StatusService status = StatusStartup.create(context, datastore);
+        List<ServerComponent> components = new ArrayList<>(List.of(status));
+        components.addAll(StatusPageStartup.create(context, status::status));
         components.addAll(DoctorStartup.create(context));
         components.addAll(MetricsListeners.create(context));
         return components;

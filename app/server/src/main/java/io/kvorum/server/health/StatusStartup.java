@@ -1,0 +1,64 @@
+package io.kvorum.server.health;
+
+import io.kvorum.datastore.SelectedDatastore;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.sql.SqlStore;
+import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.DatastoreProbe;
+import io.kvorum.status.DatastoreProbe.Usage;
+import io.kvorum.status.EtcdProbe;
+import io.kvorum.status.ExternalProbe;
+import io.kvorum.status.StatusService;
+import io.kvorum.store.Store;
+import io.kvorum.supervisor.ClusterApi;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the service that collects the cluster's status. */
+final class StatusStartup {
+    private StatusStartup() {}
+
+    static StatusService create(ServerContext context, @Nullable SelectedDatastore datastore) {
+        ServerConfig config = context.config();
+        return new StatusService(
+                new StatusService.LocalServer(
+                        config.node().name(),
+                        config.listener().port(),
+                        config.dataDir(),
+                        context.certificates(),
+                        new ClusterApi(context.api(), context.certificates().supervisor())),
+                probe(context, datastore),
+                () -> new ClusterStatus.Snapshots(null, null, null),
+                context.clock());
+    }
+
+    private static DatastoreProbe probe(ServerContext context, @Nullable SelectedDatastore datastore) {
+        ServerConfig config = context.config();
+        Store store = context.store().store();
+        if (datastore == null) {
+            return new EtcdProbe((EmbeddedStore) store, config.node().name());
+        }
+        long quotaBytes =
+                datastore.isShared() ? 0 : config.controlPlane().quotaBytes().orElse(0);
+        return ExternalProbe.of(
+                new ExternalProbe.Source(
+                        datastore.name(),
+                        store,
+                        datastore.isShared(),
+                        () -> usage(store, quotaBytes),
+                        context.membership()::otherServers),
+                config.node().name(),
+                config.node().address());
+    }
+
+    private static Usage usage(Store store, long quotaBytes) {
+        if (!(store instanceof SqlStore database)) {
+            return Usage.UNKNOWN;
+        }
+        return new Usage(
+                database.databaseStatus().sizeBytes(),
+                quotaBytes > 0 ? quotaBytes : null,
+                database.isAlarmOn() ? List.of(Usage.NO_SPACE) : List.of());
+    }
+}

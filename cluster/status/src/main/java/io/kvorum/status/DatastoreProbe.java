@@ -1,0 +1,53 @@
+package io.kvorum.status;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the parts of the status that depend on the kind of datastore. Thread-safe. */
+public interface DatastoreProbe {
+    /** Returns true if the servers hold the data themselves, so that writes need a majority of them. */
+    boolean isReplicated();
+
+    /** Returns this server's state, without network I/O. */
+    Replica replica();
+
+    /** Returns all servers, including this one. The Nodes supply the servers that the datastore does not track. */
+    List<Member> members(List<NodeState> nodes);
+
+    /** Returns the datastore's kind, size and quota, and its alarms. May block while the datastore is unreachable. */
+    Usage usage();
+
+    /** Returns the reason why a consistent read failed; empty if it succeeded. May block while the datastore is unreachable. */
+    Optional<String> outage();
+
+    /** The name of the datastore, such as {@code SQLite}. */
+    String kind();
+
+    /**
+     * One server's connection to the datastore.
+     *
+     * @param isConnected true if it has a Raft leader, or a connection to the external datastore
+     * @param appliedIndex null unless it has a replica, like {@code sizeBytes}
+     * @param problem a problem that an operator must fix, such as a full disk
+     */
+    record Replica(
+            boolean isLeader,
+            boolean isConnected,
+            @Nullable Long appliedIndex,
+            @Nullable Long sizeBytes,
+            @Nullable String problem) {}
+
+    /** A server. {@code isLeader} is what this server knows without asking that one. */
+    record Member(String name, String address, boolean isSelf, boolean isLearner, boolean isLeader) {}
+
+    /** The datastore's size and quota, each null if there is none, and one sentence for each alarm that blocks writes. */
+    record Usage(@Nullable Long sizeBytes, @Nullable Long quotaBytes, List<String> alarms) {
+        public static final Usage UNKNOWN = new Usage(null, null, List.of());
+        public static final String NO_SPACE = "The datastore exceeded its quota and rejects writes (alarm NOSPACE).";
+
+        public Usage {
+            alarms = List.copyOf(alarms);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.kvorum.status;
+
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.MemberStatus;
+import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.engine.state.Replica;
+import io.kvorum.mvcc.Alarm;
+import io.kvorum.raft.MemberId;
+import io.kvorum.status.DatastoreProbe.Member;
+import io.kvorum.status.DatastoreProbe.Usage;
+import io.kvorum.store.StoreException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the state of embedded etcd from this server's member. Thread-safe. */
+public final class EtcdProbe implements DatastoreProbe {
+    private static final Duration READ_LIMIT = Duration.ofMillis(200);
+
+    private final EmbeddedStore store;
+    private final String nodeName;
+
+    public EtcdProbe(EmbeddedStore store, String nodeName) {
+        this.store = store;
+        this.nodeName = nodeName;
+    }
+
+    @Override
+    public String kind() {
+        return ClusterStatus.Datastore.ETCD;
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return true;
+    }
+
+    @Override
+    public Replica replica() {
+        MemberStatus status = store.memberStatus();
+        return new Replica(
+                status.leadership().isSelf(),
+                status.leadership().leader() != null,
+                status.appliedIndex(),
+                status.sizeBytes(),
+                store.trouble().orElse(null));
+    }
+
+    @Override
+    public List<Member> members(List<NodeState> nodes) {
+        MemberId leader = store.leadership().leader();
+        return store.members().all().stream()
+                .map(member -> member(member, member.id().equals(leader)))
+                .toList();
+    }
+
+    /** A member that has not started has no name, and no vote yet. */
+    private Member member(ClusterMember member, boolean isLeader) {
+        boolean isSelf = member.id().equals(store.upkeep().self());
+        String address = member.peerUrls().stream()
+                .findFirst()
+                .map(url -> URI.create(url).getHost())
+                .orElse("")
+                .replaceAll("[\\[\\]]", "");
+        if (isSelf) {
+            return new Member(nodeName, address, true, member.isLearner(), isLeader);
+        }
+        return member.name().isEmpty()
+                ? new Member(address, address, false, !isLeader, isLeader)
+                : new Member(
+                        member.name().replaceFirst("-[0-9a-f]{8}$", ""), address, false, member.isLearner(), isLeader);
+    }
+
+    @Override
+    public Usage usage() {
+        List<String> alarms = store.upkeep().alarms().stream()
+                .map(Alarm::kind)
+                .distinct()
+                .flatMap(kind -> message(kind).stream())
+                .toList();
+        return new Usage(store.memberStatus().sizeBytes(), store.upkeep().quotaBytes(), alarms);
+    }
+
+    private static Optional<String> message(Alarm.Kind alarm) {
+        return switch (alarm) {
+            case NONE -> Optional.empty();
+            case NO_SPACE -> Optional.of(Usage.NO_SPACE);
+            case CORRUPT -> Optional.of("The members' data differs, and the datastore rejects writes (alarm CORRUPT).");
+        };
+    }
+
+    @Override
+    public Optional<String> outage() {
+        try {
+            store.readBarrier(READ_LIMIT);
+            return Optional.empty();
+        } catch (StoreException e) {
+            return Optional.of(store.outageReason());
+        }
+    }
+}

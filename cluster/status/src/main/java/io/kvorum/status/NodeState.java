@@ -1,0 +1,47 @@
+package io.kvorum.status;
+
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The fields of a Node that the status uses.
+ *
+ * @param address its {@code InternalIP}; empty if it has none
+ */
+public record NodeState(String name, String address, boolean isReady, List<String> roles, String version) {
+    private static final String ROLE = "node-role.kubernetes.io/";
+
+    public NodeState {
+        roles = List.copyOf(roles);
+    }
+
+    static NodeState of(JsonNode node) {
+        JsonNode status = node.path("status");
+        return new NodeState(
+                node.path("metadata").path("name").asString(""),
+                field(status.path("addresses"), "InternalIP", "address"),
+                field(status.path("conditions"), "Ready", "status").equals("True"),
+                node.path("metadata").path("labels").propertyNames().stream()
+                        .filter(label -> label.startsWith(ROLE))
+                        .map(label -> label.substring(ROLE.length()))
+                        .sorted()
+                        .toList(),
+                status.path("nodeInfo").path("kubeletVersion").asString(""));
+    }
+
+    private static String field(JsonNode list, String type, String field) {
+        return list.valueStream()
+                .filter(item -> item.path("type").asString("").equals(type))
+                .map(item -> item.path(field).asString(""))
+                .findFirst()
+                .orElse("");
+    }
+
+    boolean isServer() {
+        return roles.contains("control-plane");
+    }
+
+    ClusterStatus.Node summary() {
+        return new ClusterStatus.Node(name, isReady, String.join(",", roles), version);
+    }
+}

@@ -1,0 +1,45 @@
+package io.kvorum.status;
+
+import io.kvorum.status.DatastoreProbe.Member;
+import io.kvorum.status.DatastoreProbe.Usage;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts that one server collected, before they are assessed.
+ *
+ * @param nodes null if they could not be listed
+ * @param outage the reason why this server cannot use the datastore; null if it can
+ */
+record Observation(
+        Instant time,
+        String reportedBy,
+        List<Server> servers,
+        @Nullable List<NodeState> nodes,
+        Datastore datastore,
+        @Nullable String outage) {
+    Observation {
+        servers = List.copyOf(servers);
+        nodes = nodes == null ? null : List.copyOf(nodes);
+    }
+
+    /** A server and its response. {@code report} is null if it is unreachable or runs an earlier release. */
+    record Server(
+            Member member,
+            boolean isReachable,
+            @Nullable ServerReport report,
+            @Nullable Long lagEntries) {
+        String name() {
+            return report == null ? member.name() : report.name();
+        }
+
+        /** Assumes that a server of an earlier release is connected if it responds. */
+        boolean isConnected() {
+            return isReachable && (report == null || report.replica().isConnected());
+        }
+    }
+
+    /** The datastore. See {@link DatastoreProbe#isReplicated}. */
+    record Datastore(String kind, boolean isReplicated, Usage usage) {}
+}

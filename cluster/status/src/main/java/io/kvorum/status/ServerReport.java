@@ -1,0 +1,45 @@
+package io.kvorum.status;
+
+import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.ClusterStatus.Snapshots;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The state that one server reports about itself. Servers of different releases exchange it, so fields may only be added. */
+record ServerReport(
+        String name,
+        String version,
+        DatastoreProbe.Replica replica,
+        Snapshots snapshots,
+        @Nullable Certificate nextExpiry) {
+    ObjectNode json() {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("name", name)
+                .put("version", version)
+                .put("leader", replica.isLeader())
+                .put("connected", replica.isConnected())
+                .put("appliedIndex", replica.appliedIndex())
+                .put("sizeBytes", replica.sizeBytes())
+                .put("problem", replica.problem());
+        json.set("snapshots", StatusJson.write(snapshots));
+        json.set("nextExpiry", StatusJson.write(nextExpiry));
+        return json;
+    }
+
+    static ServerReport of(JsonNode json) {
+        return new ServerReport(
+                json.path("name").asString(""),
+                json.path("version").asString(""),
+                new DatastoreProbe.Replica(
+                        json.path("leader").asBoolean(false),
+                        json.path("connected").asBoolean(false),
+                        StatusJson.number(json.path("appliedIndex")),
+                        StatusJson.number(json.path("sizeBytes")),
+                        StatusJson.string(json.path("problem"))),
+                StatusJson.snapshots(json.path("snapshots")),
+                StatusJson.certificate(json.path("nextExpiry")));
+    }
+}

@@ -1,0 +1,225 @@
+package io.kvorum.status;
+
+import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.ClusterStatus.Health;
+import io.kvorum.status.ClusterStatus.RestoreTest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the cluster's status and its problems from an {@link Observation}, without I/O. Immutable. */
+final class StatusAssessment {
+    private static final long MAX_LAG_ENTRIES = 1000;
+    private static final int MAX_QUOTA_PERCENT = 80;
+    /** Leaf certificates are renewed 120 days before they expire, so renewal has failed by then. */
+    private static final Duration MIN_VALIDITY = Duration.ofDays(30);
+
+    private static final int MAX_NAMES = 5;
+
+    private final Observation seen;
+    private final List<Observation.Server> servers;
+    private final List<NodeState> nodes;
+    private final ServerCount count;
+
+    StatusAssessment(Observation seen) {
+        this.seen = seen;
+        this.servers = seen.servers().stream()
+                .sorted(Comparator.comparing(Observation.Server::name))
+                .toList();
+        this.nodes = seen.nodes() == null ? List.of() : seen.nodes();
+        this.count = new ServerCount(servers);
+    }
+
+    ClusterStatus status() {
+        List<String> problems = new ArrayList<>();
+        outage().ifPresent(problems::add);
+        problems.addAll(seen.datastore().usage().alarms());
+        boolean isUnavailable = !problems.isEmpty();
+        servers.forEach(server -> problem(server).ifPresent(problems::add));
+        Stream.of(nodeProblem(), quotaProblem(), restoreProblem(), certificateProblem())
+                .flatMap(Optional::stream)
+                .forEach(problems::add);
+        return new ClusterStatus(
+                seen.time(),
+                seen.reportedBy(),
+                isUnavailable ? Health.UNAVAILABLE : problems.isEmpty() ? Health.HEALTHY : Health.DEGRADED,
+                problems,
+                quorum(),
+                servers.stream().map(this::summary).toList(),
+                nodes.stream().map(NodeState::summary).toList(),
+                datastore(),
+                new ClusterStatus.Snapshots(
+                        newest(ClusterStatus.Snapshots::local),
+                        newest(ClusterStatus.Snapshots::s3),
+                        restoreTest().orElse(null)),
+                nextExpiry().orElse(null));
+    }
+
+    private Optional<String> outage() {
+        if (seen.outage() == null) {
+            return Optional.empty();
+        }
+        if (!seen.datastore().isReplicated()) {
+            return Optional.of("Writes fail on %s: %s.".formatted(seen.reportedBy(), seen.outage()));
+        }
+        return Optional.of(
+                count.hasReachableMajority()
+                        ? "No quorum: %s has no leader, although %d of %d servers are reachable."
+                                .formatted(seen.reportedBy(), count.reachable(), count.voters())
+                        : "No quorum: writes need %d of %d servers, but %s reaches only %d."
+                                .formatted(count.majority(), count.voters(), seen.reportedBy(), count.reachable()));
+    }
+
+    private ClusterStatus.Quorum quorum() {
+        boolean isPresent = seen.outage() == null;
+        int needed = seen.datastore().isReplicated() ? count.majority() : 1;
+        return new ClusterStatus.Quorum(
+                isPresent,
+                servers.stream()
+                        .filter(this::isLeader)
+                        .map(Observation.Server::name)
+                        .findFirst()
+                        .orElse(null),
+                count.voters(),
+                count.reachable(),
+                isPresent ? Math.max(0, count.connected() - needed) : 0);
+    }
+
+    private boolean isLeader(Observation.Server server) {
+        if (seen.datastore().isReplicated()) {
+            return seen.outage() == null && server.member().isLeader();
+        }
+        return server.report() != null && server.report().replica().isLeader();
+    }
+
+    private ClusterStatus.Server summary(Observation.Server server) {
+        String version = server.report() != null
+                ? server.report().version()
+                : nodes.stream()
+                        .filter(node -> node.name().equals(server.name()))
+                        .map(NodeState::version)
+                        .findFirst()
+                        .orElse(null);
+        return new ClusterStatus.Server(
+                server.name(),
+                server.member().address(),
+                role(server),
+                server.isReachable(),
+                version,
+                server.lagEntries());
+    }
+
+    private String role(Observation.Server server) {
+        if (isLeader(server)) {
+            return "leader";
+        }
+        return server.member().isLearner() ? "learner" : "follower";
+    }
+
+    private Optional<String> problem(Observation.Server server) {
+        String name = server.name();
+        if (!server.isReachable()) {
+            return Optional.of("Server %s (%s) is unreachable."
+                    .formatted(name, server.member().address()));
+        }
+        if (server.report() != null && server.report().replica().problem() != null) {
+            return Optional.of("Server %s reports: %s."
+                    .formatted(name, server.report().replica().problem()));
+        }
+        if (!server.isConnected() && seen.outage() == null && !server.member().isSelf()) {
+            return Optional.of("Server %s is running, but is not connected to the datastore.".formatted(name));
+        }
+        return Optional.ofNullable(server.lagEntries())
+                .filter(lag -> lag > MAX_LAG_ENTRIES)
+                .map(lag -> "The replica of server %s is %d entries behind.".formatted(name, lag));
+    }
+
+    private Optional<String> nodeProblem() {
+        if (seen.nodes() == null) {
+            return Optional.of("The API server of %s did not list the nodes.".formatted(seen.reportedBy()));
+        }
+        List<String> names = nodes.stream()
+                .filter(node -> !node.isReady())
+                .map(NodeState::name)
+                .toList();
+        if (names.size() <= 1) {
+            return names.stream().findFirst().map(name -> "Node " + name + " is not ready.");
+        }
+        return Optional.of("%d nodes are not ready: %s%s."
+                .formatted(
+                        names.size(),
+                        String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES))),
+                        names.size() > MAX_NAMES ? " and others" : ""));
+    }
+
+    /** Reports the largest replica, because any member that exceeds the quota raises the alarm. */
+    private ClusterStatus.Datastore datastore() {
+        DatastoreProbe.Usage usage = seen.datastore().usage();
+        Long size = reports()
+                .map(report -> report.replica().sizeBytes())
+                .filter(Objects::nonNull)
+                .max(Long::compare)
+                .orElse(usage.sizeBytes());
+        return new ClusterStatus.Datastore(seen.datastore().kind(), size, usage.quotaBytes());
+    }
+
+    private Optional<String> quotaProblem() {
+        ClusterStatus.Datastore datastore = datastore();
+        if (datastore.sizeBytes() == null || datastore.quotaBytes() == null || datastore.quotaBytes() <= 0) {
+            return Optional.empty();
+        }
+        long percent = datastore.sizeBytes() * 100 / datastore.quotaBytes();
+        return percent < MAX_QUOTA_PERCENT
+                ? Optional.empty()
+                : Optional.of("The datastore uses %d%% of its quota.".formatted(percent));
+    }
+
+    private @Nullable Instant newest(Function<ClusterStatus.Snapshots, @Nullable Instant> time) {
+        return reports()
+                .flatMap(report -> Stream.ofNullable(time.apply(report.snapshots())))
+                .max(Instant::compareTo)
+                .orElse(null);
+    }
+
+    /** Each server tests its own snapshots, so a failure on one takes precedence over a later success on another. */
+    private Optional<RestoreTest> restoreTest() {
+        return reports()
+                .flatMap(report -> Stream.ofNullable(report.snapshots().restoreTest()))
+                .max(Comparator.comparing((RestoreTest test) -> !test.isPassed())
+                        .thenComparing(RestoreTest::time));
+    }
+
+    private Optional<String> restoreProblem() {
+        return restoreTest()
+                .filter(test -> !test.isPassed())
+                .map(test -> "The restore test of snapshot %s failed: %s.".formatted(test.snapshot(), test.message()));
+    }
+
+    private Optional<Certificate> nextExpiry() {
+        return reports()
+                .flatMap(report -> Stream.ofNullable(report.nextExpiry())
+                        .map(own -> new Certificate(own.name() + " on " + report.name(), own.expires())))
+                .min(Comparator.comparing(Certificate::expires));
+    }
+
+    private Optional<String> certificateProblem() {
+        return nextExpiry()
+                .filter(next -> next.expires().isBefore(seen.time().plus(MIN_VALIDITY)))
+                .map(next -> "Certificate %s %s at %s."
+                        .formatted(
+                                next.name(),
+                                next.expires().isAfter(seen.time()) ? "expires" : "expired",
+                                next.expires()));
+    }
+
+    private Stream<ServerReport> reports() {
+        return servers.stream().flatMap(server -> Stream.ofNullable(server.report()));
+    }
+}

@@ -1,0 +1,124 @@
+package io.kvorum.status;
+
+import io.kvorum.status.DatastoreProbe.Member;
+import io.kvorum.status.DatastoreProbe.Usage;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Queries the datastore, the Nodes and the other servers in parallel. Needs no quorum, and every wait has a deadline. Thread-safe. */
+final class StatusCollector {
+    private static final Duration LIMIT = PeerClient.RESPONSE_LIMIT;
+
+    private final DatastoreProbe datastore;
+    private final Supplier<ServerReport> self;
+    private final Peers peers;
+    private final Callable<List<NodeState>> nodes;
+    private final InstantSource clock;
+
+    /** The source of other servers' reports; see {@link PeerClient#report}. */
+    interface Peers {
+        Optional<ServerReport> report(String address) throws IOException;
+    }
+
+    StatusCollector(
+            DatastoreProbe datastore,
+            Supplier<ServerReport> self,
+            Peers peers,
+            Callable<List<NodeState>> nodes,
+            InstantSource clock) {
+        this.datastore = datastore;
+        this.self = self;
+        this.peers = peers;
+        this.nodes = nodes;
+        this.clock = clock;
+    }
+
+    ClusterStatus collect() {
+        BackgroundTask<Optional<String>> outage = BackgroundTask.start(datastore::outage);
+        BackgroundTask<Usage> usage = BackgroundTask.start(datastore::usage);
+        BackgroundTask<List<NodeState>> listing = BackgroundTask.start(nodes);
+        List<NodeState> known =
+                datastore.isReplicated() ? List.of() : listing.within(LIMIT).orElse(List.of());
+        List<Observation.Server> servers = query(datastore.members(known));
+        String reason = outage(outage, servers);
+        Duration usageLimit = reason == null || datastore.isReplicated() ? LIMIT : Duration.ZERO;
+        return new StatusAssessment(new Observation(
+                        clock.instant(),
+                        self.get().name(),
+                        servers,
+                        listing.within(LIMIT).orElse(null),
+                        new Observation.Datastore(
+                                datastore.kind(),
+                                datastore.isReplicated(),
+                                usage.within(usageLimit).orElse(Usage.UNKNOWN)),
+                        reason))
+                .status();
+    }
+
+    /** Waits for a slow read only if it can still succeed. A member keeps its leader for a moment after it has lost the majority. */
+    private @Nullable String outage(BackgroundTask<Optional<String>> read, List<Observation.Server> servers) {
+        boolean canSucceed = datastore.replica().isConnected()
+                && (!datastore.isReplicated() || new ServerCount(servers).hasReachableMajority());
+        return read.within(canSucceed ? LIMIT : PeerClient.CONNECT_LIMIT)
+                .orElse(Optional.of("the datastore does not respond"))
+                .orElse(null);
+    }
+
+    /**
+     * Compares each replica only with an index that was read before its own, so that writes during the query do not appear as lag.
+     */
+    private List<Observation.Server> query(List<Member> members) {
+        Long before = datastore.replica().appliedIndex();
+        List<Member> others =
+                members.stream().filter(member -> !member.isSelf()).toList();
+        List<BackgroundTask<Optional<ServerReport>>> requests = others.stream()
+                .map(member -> BackgroundTask.start(() -> peers.report(member.address())))
+                .toList();
+        List<Observation.Server> servers = new ArrayList<>();
+        for (int i = 0; i < others.size(); i++) {
+            Optional<Optional<ServerReport>> response = requests.get(i).within(LIMIT);
+            ServerReport report = response.orElse(Optional.empty()).orElse(null);
+            servers.add(new Observation.Server(others.get(i), response.isPresent(), report, lag(before, report)));
+        }
+        Long newest = servers.stream()
+                .map(server -> server.report() == null
+                        ? null
+                        : server.report().replica().appliedIndex())
+                .filter(Objects::nonNull)
+                .max(Long::compare)
+                .orElse(before);
+        ServerReport own = self.get();
+        members.stream()
+                .filter(Member::isSelf)
+                .forEach(member -> servers.addFirst(new Observation.Server(member, true, own, lag(newest, own))));
+        return withoutAliases(servers);
+    }
+
+    private static @Nullable Long lag(@Nullable Long reference, @Nullable ServerReport report) {
+        Long applied = report == null ? null : report.replica().appliedIndex();
+        return reference == null || applied == null ? null : Math.max(0, reference - applied);
+    }
+
+    /** With an external datastore, a server is queried twice if its advertised address is not its Node's address. */
+    private List<Observation.Server> withoutAliases(List<Observation.Server> servers) {
+        if (datastore.isReplicated()) {
+            return servers;
+        }
+        List<Observation.Server> distinct = new ArrayList<>();
+        for (Observation.Server server : servers) {
+            distinct.removeIf(other -> other.name().equals(server.name()) && !other.isReachable());
+            if (distinct.stream().noneMatch(other -> other.name().equals(server.name()))) {
+                distinct.add(server);
+            }
+        }
+        return distinct;
+    }
+}

@@ -1,0 +1,141 @@
+package io.kvorum.status;
+
+import io.kvorum.http.Exchange;
+import io.kvorum.model.Version;
+import io.kvorum.pki.CertificateReport;
+import io.kvorum.pki.ClusterCaTrustManager;
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.Trust;
+import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.Route;
+import io.kvorum.supervisor.Route.Access;
+import io.kvorum.supervisor.ServerComponent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/** Serves the cluster's status, and this server's report for the other servers. It does no work between requests. Thread-safe. */
+public final class StatusService implements ServerComponent {
+    public static final String PATH = "/v1-k3s/status";
+    static final String REPORT_PATH = "/v1-k3s/status-report";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StatusService.class);
+    /** The watch cache serves this list, also without a quorum. */
+    private static final String NODES = "/api/v1/nodes?resourceVersion=0";
+
+    private static final Duration STATUS_LIFETIME = Duration.ofSeconds(1);
+    private static final Duration CERTIFICATE_LIFETIME = Duration.ofMinutes(1);
+
+    private final LocalServer server;
+    private final DatastoreProbe datastore;
+    private final Supplier<ClusterStatus.Snapshots> snapshots;
+    private final InstantSource clock;
+    private final Supplier<Optional<Certificate>> nextExpiry;
+    private final Supplier<ClusterStatus> status;
+
+    /** This server. {@code port} is its HTTPS port, on which it also queries the other servers. */
+    public record LocalServer(
+            String name, int port, Path dataDirectory, ServerCertificates certificates, ClusterApi api) {}
+
+    /** @param snapshots supplies the state of this server's snapshots, without blocking */
+    public StatusService(
+            LocalServer server,
+            DatastoreProbe datastore,
+            Supplier<ClusterStatus.Snapshots> snapshots,
+            InstantSource clock) {
+        this.server = server;
+        this.datastore = datastore;
+        this.snapshots = snapshots;
+        this.clock = clock;
+        this.nextExpiry = new CachedValue<>(this::readNextExpiry, CERTIFICATE_LIFETIME, System::nanoTime);
+        ServerCertificates certificates = server.certificates();
+        var identity = certificates.live(certificates.supervisor());
+        Supplier<SSLContext> tls = new CachedValue<>(
+                () -> Trust.clientContext(new ClusterCaTrustManager(certificates.serverAuthorities()), identity),
+                CERTIFICATE_LIFETIME,
+                System::nanoTime);
+        var peers = new PeerClient(tls, server.port());
+        this.status = new CachedValue<>(
+                () -> new StatusCollector(datastore, this::report, peers::report, this::nodes, clock).collect(),
+                STATUS_LIFETIME,
+                System::nanoTime);
+    }
+
+    /** Returns the status, which is at most a second old. Blocks while it is collected. */
+    public ClusterStatus status() {
+        return status.get();
+    }
+
+    @Override
+    public String name() {
+        return "cluster status";
+    }
+
+    @Override
+    public List<Route> routes() {
+        List<String> get = List.of("GET");
+        return List.of(
+                Route.of(
+                        PATH,
+                        get,
+                        Access.SERVERS_AND_ADMINISTRATORS,
+                        exchange -> respond(exchange, StatusJson.write(status()))),
+                Route.of(
+                        REPORT_PATH,
+                        get,
+                        Access.SERVERS_AND_ADMINISTRATORS,
+                        exchange -> respond(exchange, report().json())));
+    }
+
+    private static void respond(Exchange exchange, JsonNode document) throws IOException {
+        exchange.respond(200, "application/json", document.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private ServerReport report() {
+        return new ServerReport(
+                server.name(),
+                Version.CURRENT.kubernetes(),
+                datastore.replica(),
+                snapshots.get(),
+                nextExpiry.get().orElse(null));
+    }
+
+    private Optional<Certificate> readNextExpiry() {
+        try {
+            return new CertificateReport(server.dataDirectory())
+                    .lines(List.of(), clock.instant()).stream()
+                            .min(Comparator.comparing(CertificateReport.Line::ends))
+                            .map(line -> new Certificate(
+                                    line.usages().contains("CertSign") ? line.subject() : line.file(), line.ends()));
+        } catch (PkiException | UncheckedIOException e) {
+            LOG.atWarn().addKeyValue("reason", e.getMessage()).log("failed to read the certificates for the status");
+            return Optional.empty();
+        }
+    }
+
+    private List<NodeState> nodes() throws IOException {
+        return server.api()
+                .find(NODES)
+                .orElseThrow(() -> new IOException("the API server does not serve Nodes yet"))
+                .path("items")
+                .valueStream()
+                .map(NodeState::of)
+                .toList();
+    }
+
+    @Override
+    public void close() {}
+}
