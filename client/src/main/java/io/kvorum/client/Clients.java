@@ -40,12 +40,19 @@ public final class Clients {
     /** Creates an in-process client whose identity is fetched for each call. */
     public static KubernetesClient inProcess(
             String program, Endpoint endpoint, Supplier<List<X509Certificate>> identity) {
+        return inProcess(program, endpoint, identity, new RestClientMetrics());
+    }
+
+    /** Creates an in-process client that shares its metrics with other clients. */
+    public static KubernetesClient inProcess(
+            String program, Endpoint endpoint, Supplier<List<X509Certificate>> identity, RestClientMetrics metrics) {
         Config config =
                 settings(program).withMasterUrl("http://in-process.invalid/").build();
         return new KubernetesClientBuilder()
                 .withConfig(config)
                 .withKubernetesSerialization(Json.forClients())
-                .withHttpClientFactory(new InProcessHttpClientFactory(LocalCall.to(endpoint, identity)))
+                .withHttpClientFactory(new InProcessHttpClientFactory(LocalCall.to(endpoint, identity), metrics))
+                .withHttpClientBuilderConsumer(http -> http.tag(metrics))
                 .withTaskExecutor(virtualThreads("client-"))
                 .build();
     }
@@ -53,13 +60,17 @@ public final class Clients {
     /** Creates a client for {@code https://host:port}. The certificate is fetched for each connection and the token for each request. */
     public static KubernetesClient overTls(String program, URI server, TlsMaterial material) {
         ConfigBuilder settings = settings(program).withMasterUrl(server.toString());
+        var metrics = new RestClientMetrics();
         material.token().ifPresent(token -> settings.withOauthTokenProvider(token::get));
         return new KubernetesClientBuilder()
                 .withConfig(settings.build())
                 .withKubernetesSerialization(Json.forClients())
                 .withHttpClientFactory(new VirtualThreadHttpFactory())
                 .withHttpClientBuilderConsumer(http -> http.sslContext(
-                        material.identity().stream().toArray(KeyManager[]::new), new TrustManager[] {material.trust()}))
+                                material.identity().stream().toArray(KeyManager[]::new),
+                                new TrustManager[] {material.trust()})
+                        .addOrReplaceInterceptor("metrics", new MetricsInterceptor(metrics, server.getAuthority()))
+                        .tag(metrics))
                 .withTaskExecutor(virtualThreads("client-"))
                 .build();
     }

@@ -34,8 +34,12 @@ final class InProcessHttpClient
                 InProcessHttpClient,
                 InProcessHttpClientFactory,
                 StandardHttpClientBuilder<InProcessHttpClient, InProcessHttpClientFactory, ?>> {
+    /** The {@code host} label of the metrics. */
+    private static final String HOST = "in-process";
+
     private final LocalCall call;
     private final OpenBodies open;
+    private final RestClientMetrics metrics;
 
     @SuppressWarnings(
             "unchecked") // the third type parameter of fabric8's builder is self-referential and cannot be named here
@@ -43,10 +47,12 @@ final class InProcessHttpClient
             StandardHttpClientBuilder<InProcessHttpClient, InProcessHttpClientFactory, ?> builder,
             AtomicBoolean closed,
             LocalCall call,
-            OpenBodies open) {
+            OpenBodies open,
+            RestClientMetrics metrics) {
         super((StandardHttpClientBuilder) builder, closed);
         this.call = call;
         this.open = open;
+        this.metrics = metrics;
     }
 
     /** Sends a request without the library's interceptors, retries and threads. */
@@ -54,7 +60,19 @@ final class InProcessHttpClient
         if (isClosed()) {
             throw new IOException("the client is closed");
         }
-        return call.send(method, path, headers, new ByteArrayInputStream(body));
+        return send(method, path, headers, new ByteArrayInputStream(body));
+    }
+
+    private LocalCall.Response send(String method, String path, Headers headers, InputStream body) throws IOException {
+        long start = System.nanoTime();
+        try {
+            LocalCall.Response response = call.send(method, path, headers, body);
+            metrics.responded(HOST, method, path, response.status(), System.nanoTime() - start);
+            return response;
+        } catch (IOException e) {
+            metrics.failed(HOST, method);
+            throw e;
+        }
     }
 
     OpenBodies open() {
@@ -76,7 +94,7 @@ final class InProcessHttpClient
         InProcessBody body;
         try {
             LocalCall.Response response =
-                    call.send(request.method(), pathAndQuery(request.uri()), headersOf(request), bodyOf(request));
+                    send(request.method(), pathAndQuery(request.uri()), headersOf(request), bodyOf(request));
             body = new InProcessBody(response.body(), consumer);
             open.add(body);
             answer.complete(new Answer(response.status(), fieldsOf(response.headers()), body, request));

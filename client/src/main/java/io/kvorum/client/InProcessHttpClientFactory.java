@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** Creates fabric8 HTTP clients that make in-process calls. Thread-safe. */
 final class InProcessHttpClientFactory implements HttpClient.Factory {
     private final LocalCall call;
+    private final RestClientMetrics metrics;
 
-    InProcessHttpClientFactory(LocalCall call) {
+    InProcessHttpClientFactory(LocalCall call, RestClientMetrics metrics) {
         this.call = call;
+        this.metrics = metrics;
     }
 
     @Override
@@ -30,7 +32,7 @@ final class InProcessHttpClientFactory implements HttpClient.Factory {
             @Nullable InProcessHttpClient parent = client;
             OpenBodies open = parent == null ? new OpenBodies() : parent.open();
             AtomicBoolean closed = parent == null ? new AtomicBoolean() : parent.getClosed();
-            return new InProcessHttpClient(this, closed, clientFactory.call, open);
+            return new InProcessHttpClient(this, closed, clientFactory.call, open, clientFactory.metrics);
         }
 
         @Override

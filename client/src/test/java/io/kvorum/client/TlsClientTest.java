@@ -97,6 +97,48 @@ class TlsClientTest {
         }
     }
 
+    @Test
+    void requestsAreCountedAndAllButWatchesAreTimed() throws Exception {
+        try (KubernetesClient client = Clients.overTls("test", uri(), TlsMaterial.token(trust, () -> "token"))) {
+            assertMetrics(client, uri().getAuthority());
+        }
+        try (KubernetesClient client = Clients.inProcess(api, List.of())) {
+            assertMetrics(client, "in-process");
+        }
+    }
+
+    private static void assertMetrics(KubernetesClient client, String host) throws Exception {
+        assertThat(new ObjectApi(client).find(ConfigMap.class, new ObjectKey("default", "missing")))
+                .isEmpty();
+        StreamedGet.open(client, "/api/v1/configmaps?watch=true", "*/*").close();
+
+        RestClientMetrics metrics = RestClientMetrics.of(client).orElseThrow();
+        assertThat(metrics.requests())
+                .containsExactly(
+                        new RestClientMetrics.Requests("200", host, "GET", 1),
+                        new RestClientMetrics.Requests("404", host, "GET", 1));
+        assertThat(metrics.durations()).singleElement().satisfies(series -> {
+            assertThat(series.counts()).containsOnly(0L, 1L).containsOnlyOnce(1L);
+            assertThat(series.sumSeconds()).isPositive();
+        });
+    }
+
+    @Test
+    void connectionFailureIsCountedAsAnError() {
+        URI stopped = uri();
+        server.rejectNew();
+        try (KubernetesClient client = Clients.overTls("test", stopped, TlsMaterial.token(trust, () -> "token"))) {
+            var sent = client.getHttpClient()
+                    .sendAsync(RawRequest.request(client).uri(stopped).build(), String.class);
+
+            eventually(
+                    () -> assertThat(RestClientMetrics.of(client).orElseThrow().requests())
+                            .extracting(RestClientMetrics.Requests::code)
+                            .containsExactly("<error>"));
+            sent.cancel(true);
+        }
+    }
+
     private URI uri() {
         return URI.create("https://127.0.0.1:" + server.addresses().getFirst().getPort());
     }

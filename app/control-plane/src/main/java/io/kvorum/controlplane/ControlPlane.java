@@ -30,6 +30,7 @@ public final class ControlPlane {
     private final ShutdownStack parts;
     private final InstantSource clock;
     private final PrometheusRegistry metrics = new PrometheusRegistry();
+    private final LeaderMetrics leaderMetrics = new LeaderMetrics(metrics);
 
     /**
      * @param parts collects the started components
@@ -98,9 +99,12 @@ public final class ControlPlane {
                                 certificates.live(certificates.supervisor()),
                                 certificates.live(certificates.controllerManager()),
                                 certificates.live(certificates.scheduler())),
-                        ControllerArguments.apply(
-                                controllers, settings.arguments().controllers()),
-                        SchedulerConfig.defaults(new SecureRandom(), settings.nodeName(), new DeviceExpressions()),
+                        new LeaderTasks.Configs(
+                                ControllerArguments.apply(
+                                        controllers, settings.arguments().controllers()),
+                                SchedulerConfig.defaults(
+                                        new SecureRandom(), settings.nodeName(), new DeviceExpressions())),
+                        leaderMetrics,
                         further,
                         clock));
         store.onLeadership(tasks::leadership);

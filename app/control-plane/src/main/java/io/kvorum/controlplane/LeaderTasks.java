@@ -2,6 +2,7 @@ package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
+import io.kvorum.client.RestClientMetrics;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.controllers.manager.ControllerManager;
 import io.kvorum.controllers.manager.ControllersConfig;
@@ -36,15 +37,18 @@ final class LeaderTasks implements AutoCloseable {
             ReloadableKeyManager supervisor,
             ReloadableKeyManager controllerManager,
             ReloadableKeyManager scheduler) {
-        KubernetesClient clientOf(String program, ReloadableKeyManager keys, Fence fence) {
+        KubernetesClient clientOf(String program, ReloadableKeyManager keys, Fence fence, RestClientMetrics metrics) {
             String term = Long.toString(fence.term());
             Endpoint fenced = exchange -> {
                 exchange.requestHeaders().set(TERM_HEADER, term);
                 api.handle(exchange);
             };
-            return Clients.inProcess(program, fenced, () -> keys.identity().chain());
+            return Clients.inProcess(program, fenced, () -> keys.identity().chain(), metrics);
         }
     }
+
+    /** The configuration of the controllers and the scheduler. */
+    record Configs(ControllersConfig controllers, SchedulerConfig scheduler) {}
 
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration QUIET = Duration.ofSeconds(20);
@@ -55,8 +59,8 @@ final class LeaderTasks implements AutoCloseable {
     private record Change(@Nullable Fence fence, boolean isLast) {}
 
     private final ApiAccess access;
-    private final ControllersConfig controllersConfig;
-    private final SchedulerConfig schedulerConfig;
+    private final Configs configs;
+    private final LeaderMetrics metrics;
     private final LeaderTask further;
     private final InstantSource clock;
     /** Leadership changes are rare. If the queue is full, the oldest is dropped, because only the newest matters. */
@@ -73,15 +77,10 @@ final class LeaderTasks implements AutoCloseable {
     private long lastChange = System.nanoTime() - QUIET.toNanos() - 1;
     private int recentChanges;
 
-    LeaderTasks(
-            ApiAccess access,
-            ControllersConfig controllersConfig,
-            SchedulerConfig schedulerConfig,
-            LeaderTask further,
-            InstantSource clock) {
+    LeaderTasks(ApiAccess access, Configs configs, LeaderMetrics metrics, LeaderTask further, InstantSource clock) {
         this.access = access;
-        this.controllersConfig = controllersConfig;
-        this.schedulerConfig = schedulerConfig;
+        this.configs = configs;
+        this.metrics = metrics;
         this.further = further;
         this.clock = clock;
         this.thread = Thread.ofPlatform().name("leader-tasks").start(this::run);
@@ -178,16 +177,23 @@ final class LeaderTasks implements AutoCloseable {
     }
 
     private void start(Fence fence) throws InterruptedException {
+        running.started("leader metrics", () -> metrics.setLeading(false));
+        metrics.setLeading(true);
+        RestClientMetrics requests = metrics.requests();
         KubernetesClient controllerClient = running.started(
-                "controllers' client", access.clientOf("kube-controller-manager", access.controllerManager(), fence));
-        KubernetesClient schedulerClient =
-                running.started("scheduler's client", access.clientOf("kube-scheduler", access.scheduler(), fence));
-        KubernetesClient supervisorClient =
-                running.started("supervisor's client", access.clientOf("k3s-supervisor", access.supervisor(), fence));
+                "controllers' client",
+                access.clientOf("kube-controller-manager", access.controllerManager(), fence, requests));
+        KubernetesClient schedulerClient = running.started(
+                "scheduler's client", access.clientOf("kube-scheduler", access.scheduler(), fence, requests));
+        KubernetesClient supervisorClient = running.started(
+                "supervisor's client", access.clientOf("k3s-supervisor", access.supervisor(), fence, requests));
         Informers informers = running.started("informers", new Informers(controllerClient));
         var controllers = running.started(
-                "controllers", new ControllerManager(controllerClient, informers, controllersConfig, clock));
-        var scheduler = running.started("scheduler", new Scheduler(schedulerClient, informers, schedulerConfig, clock));
+                "controllers", new ControllerManager(controllerClient, informers, configs.controllers(), clock));
+        controllers.forEachQueue(metrics.queues()::export);
+        var scheduler = running.started(
+                "scheduler",
+                new Scheduler(schedulerClient, informers, configs.scheduler(), metrics.scheduler(), clock));
         further.begin(running, supervisorClient, informers);
         controllers.start();
         scheduler.start();

@@ -7,10 +7,12 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.store.Fence;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LeaderTasksTest {
     private static final InstantSource CLOCK = InstantSource.system();
+
+    private final PrometheusRegistry registry = new PrometheusRegistry();
 
     @TempDir
     private Path directory;
@@ -57,7 +61,11 @@ class LeaderTasksTest {
 
             tasks.leadership(new Fence(3));
             assertThat(begun.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(gauge("leader_election_master_status")).containsExactly(1.0, 1.0);
+            assertThat(gauge("workqueue_depth")).isNotEmpty();
         }
+        assertThat(gauge("leader_election_master_status")).containsExactly(0.0, 0.0);
+        assertThat(gauge("workqueue_depth")).isEmpty();
     }
 
     @Test
@@ -74,14 +82,23 @@ class LeaderTasksTest {
         }
     }
 
+    private List<Double> gauge(String name) {
+        return Samples.of(registry).entrySet().stream()
+                .filter(sample -> sample.getKey().startsWith(name + "{"))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     private LeaderTasks tasks(Endpoint api, LeaderTask further) {
         var certificates = ServerCertificates.open(directory.resolve("tls"), CLOCK);
         var keys = certificates.live(certificates.supervisor());
         return new LeaderTasks(
                 new LeaderTasks.ApiAccess(api, keys, keys, keys),
-                ControllersConfig.defaults(
-                        certificates.serverCaPem(), new ClusterSigners(certificates), List.of("10.42.0.0/16")),
-                SchedulerConfig.defaults(new SecureRandom(), "box", new DeviceExpressions()),
+                new LeaderTasks.Configs(
+                        ControllersConfig.defaults(
+                                certificates.serverCaPem(), new ClusterSigners(certificates), List.of("10.42.0.0/16")),
+                        SchedulerConfig.defaults(new SecureRandom(), "box", new DeviceExpressions())),
+                new LeaderMetrics(registry),
                 further,
                 CLOCK);
     }

@@ -32,6 +32,15 @@ public final class ControlLoop implements AutoCloseable {
         this.reconciler = reconciler;
     }
 
+    public String name() {
+        return name;
+    }
+
+    /** Returns the queue, for its metrics. */
+    public WorkQueue<?> queue() {
+        return queue;
+    }
+
     public void enqueue(ObjectKey key) {
         queue.add(key);
     }

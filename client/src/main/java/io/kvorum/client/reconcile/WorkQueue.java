@@ -5,12 +5,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,22 +21,38 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
     private record Delayed<K>(long atNanos, long order, K key) {}
 
+    /** The number of waiting keys, and the total and longest running time of the keys that are being processed. */
+    public record Load(int depth, long unfinishedNanos, long longestNanos) {}
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Backoff backoff;
-    private final Set<K> ready = new LinkedHashSet<>();
+    /** The keys that wait for a worker, with the time at which each was added. */
+    private final Map<K, Long> waitingSinceNanos = new HashMap<>();
+    /** The waiting keys, except those that are still being processed. */
     private final ArrayDeque<K> order = new ArrayDeque<>();
-    private final Set<K> working = new HashSet<>();
-    private final Set<K> dirty = new LinkedHashSet<>();
+
+    private final Map<K, Long> workingSinceNanos = new HashMap<>();
     private final Map<K, Long> dueNanos = new HashMap<>();
     private final PriorityQueue<Delayed<K>> delayed = new PriorityQueue<>(
             Comparator.<Delayed<K>>comparingLong(d -> d.atNanos).thenComparingLong(d -> d.order));
     private final Map<K, Integer> failures = new HashMap<>();
+    private QueueObserver observer = QueueObserver.NONE;
     private long counter;
     private boolean closed;
 
     public WorkQueue(Backoff backoff) {
         this.backoff = backoff;
+    }
+
+    /** Reports this queue's events until it is closed. Call it before keys are added. */
+    public void observeWith(QueueObserver newObserver) {
+        lock.lock();
+        try {
+            observer = newObserver;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Enqueues the key. */
@@ -52,12 +67,13 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
 
     /** Enqueues the key after a delay; the earliest of several pending delays applies. */
     public void addAfter(K key, Duration delay) {
-        if (delay.isZero() || delay.isNegative()) {
-            add(key);
-            return;
-        }
         lock.lock();
         try {
+            observer.retried();
+            if (!delay.isPositive()) {
+                addLocked(key);
+                return;
+            }
             long at = System.nanoTime() + delay.toNanos();
             Long earlier = dueNanos.get(key);
             if (!closed && (earlier == null || at - earlier < 0)) {
@@ -103,8 +119,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
                 promote(now);
                 K next = order.poll();
                 if (next != null) {
-                    ready.remove(next);
-                    working.add(next);
+                    beginWork(next, now);
                     return Optional.of(next);
                 }
                 long until = delayed.isEmpty() ? deadline : min(deadline, delayed.element().atNanos);
@@ -123,10 +138,29 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
     public void done(K key) {
         lock.lock();
         try {
-            working.remove(key);
-            if (dirty.remove(key)) {
-                addLocked(key);
+            Long since = workingSinceNanos.remove(key);
+            if (since == null) {
+                return;
             }
+            observer.processed(System.nanoTime() - since);
+            if (waitingSinceNanos.containsKey(key)) {
+                order.add(key);
+                changed.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public Load load() {
+        lock.lock();
+        try {
+            long now = System.nanoTime();
+            promote(now); // otherwise due keys would not count while all workers are busy
+            LongSummaryStatistics running = workingSinceNanos.values().stream()
+                    .mapToLong(since -> now - since)
+                    .summaryStatistics();
+            return new Load(waitingSinceNanos.size(), running.getSum(), Math.max(0, running.getMax()));
         } finally {
             lock.unlock();
         }
@@ -146,6 +180,8 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         lock.lock();
         try {
             closed = true;
+            observer.closed();
+            observer = QueueObserver.NONE;
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -153,15 +189,21 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
     }
 
     private void addLocked(K key) {
-        if (closed) {
+        if (closed || waitingSinceNanos.containsKey(key)) {
             return;
         }
-        if (working.contains(key)) {
-            dirty.add(key);
-        } else if (ready.add(key)) {
+        waitingSinceNanos.put(key, System.nanoTime());
+        observer.added();
+        if (!workingSinceNanos.containsKey(key)) {
             order.add(key);
             changed.signal();
         }
+    }
+
+    private void beginWork(K key, long now) {
+        long since = Objects.requireNonNull(waitingSinceNanos.remove(key));
+        workingSinceNanos.put(key, now);
+        observer.taken(Math.max(0, now - since)); // a key that was just promoted was added after now
     }
 
     private void promote(long now) {

@@ -8,8 +8,10 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
+import io.kvorum.client.reconcile.WorkQueue;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +112,11 @@ public abstract class KeyedController implements Controller {
             throw new IllegalArgumentException("a change must have an old or a new object");
         }
         return before;
+    }
+
+    @Override
+    public final void forEachQueue(BiConsumer<String, WorkQueue<?>> receiver) {
+        receiver.accept(QueueNames.of(loop.name()), loop.queue());
     }
 
     @Override

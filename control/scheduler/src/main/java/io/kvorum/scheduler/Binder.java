@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,29 +37,35 @@ final class Binder implements AutoCloseable {
     private static final List<Integer> REJECTIONS = List.of(400, 403, 422);
 
     /** A decision to write, with the pod's PersistentVolumeClaims and the devices allocated for it. */
-    record Request(Pod pod, List<ObjectKey> claims, String node, Map<ObjectKey, AllocationResult> devices) {}
+    record Request(
+            Pod pod,
+            List<ObjectKey> claims,
+            String node,
+            Map<ObjectKey, AllocationResult> devices,
+            SchedulingAttempt attempt) {}
+
+    /**
+     * The receivers of a binding's outcome, called on any thread.
+     *
+     * @param onFailure gets a message for the user if an immediate retry would fail too
+     */
+    record Callbacks(Consumer<Request> onBound, BiConsumer<Request, Optional<String>> onFailure) {}
 
     private final ObjectApi api;
     private final EventRecorder events;
     private final ClaimBinding claims;
     private final DeviceBinding devices;
-    private final BiConsumer<Request, Optional<String>> onFailure;
+    private final Callbacks callbacks;
     private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT, true);
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("bind").factory());
 
-    /** @param onFailure called on any thread, with a message for the user if an immediate retry would fail too */
-    Binder(
-            ObjectApi api,
-            EventRecorder events,
-            ClaimBinding claims,
-            DeviceBinding devices,
-            BiConsumer<Request, Optional<String>> onFailure) {
+    Binder(ObjectApi api, EventRecorder events, ClaimBinding claims, DeviceBinding devices, Callbacks callbacks) {
         this.api = api;
         this.events = events;
         this.claims = claims;
         this.devices = devices;
-        this.onFailure = onFailure;
+        this.callbacks = callbacks;
     }
 
     /** Waits for a free slot, which must be passed on with {@link #bind} or given back with {@link #release}. */
@@ -95,8 +102,9 @@ final class Binder implements AutoCloseable {
             }
             if (hasSlot) {
                 write(request);
+                callbacks.onBound.accept(request);
             } else {
-                onFailure.accept(request, Optional.empty());
+                callbacks.onFailure.accept(request, Optional.empty());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // another server is the leader
@@ -141,7 +149,7 @@ final class Binder implements AutoCloseable {
                 .addKeyValue("node", request.node)
                 .setCause(failure)
                 .log("binding failed");
-        onFailure.accept(
+        callbacks.onFailure.accept(
                 request,
                 switch (failure) {
                     case ClaimBinding.Unbound unbound -> Optional.of(String.valueOf(unbound.getMessage()));

@@ -106,11 +106,14 @@ final class ClusterEvents implements ClusterState.Observer {
 
     /** Returns true for a pod that this scheduler has to find a node for. */
     boolean isPending(Pod pod) {
+        return needsNode(pod) && pod.getSpec().getSchedulingGates().isEmpty();
+    }
+
+    private boolean needsNode(Pod pod) {
         String name = pod.getSpec().getSchedulerName();
         return !PodState.isScheduled(pod)
                 && PodState.isActive(pod)
-                && (name == null || name.isEmpty() || name.equals(schedulerName))
-                && pod.getSpec().getSchedulingGates().isEmpty();
+                && (name == null || name.isEmpty() || name.equals(schedulerName));
     }
 
     @Override
@@ -167,10 +170,12 @@ final class ClusterEvents implements ClusterState.Observer {
 
     private void putPod(PodInfo pod) {
         state.put(pod);
-        if (isPending(pod.pod()) && !state.isPlaced(pod.uid())) {
+        if (!needsNode(pod.pod()) || state.isPlaced(pod.uid())) {
+            queue.remove(pod.uid());
+        } else if (pod.pod().getSpec().getSchedulingGates().isEmpty()) {
             queue.put(pod);
         } else {
-            queue.remove(pod.uid());
+            queue.putGated(pod.uid());
         }
     }
 

@@ -45,6 +45,7 @@ public final class Scheduler implements AutoCloseable {
 
     private final Informers informers;
     private final RandomGenerator random;
+    private final SchedulerObserver observer;
     private final PendingChanges inbox = new PendingChanges();
     private final SchedulingQueue queue = new SchedulingQueue();
     private final EventRecorder events;
@@ -64,11 +65,18 @@ public final class Scheduler implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
     private boolean isListed;
     private long attempts;
+    private volatile PendingPods pending = PendingPods.NONE;
     private volatile boolean closed;
 
-    public Scheduler(KubernetesClient client, Informers informers, SchedulerConfig config, InstantSource clock) {
+    public Scheduler(
+            KubernetesClient client,
+            Informers informers,
+            SchedulerConfig config,
+            SchedulerObserver observer,
+            InstantSource clock) {
         ObjectApi api = new ObjectApi(client);
         this.informers = informers;
+        this.observer = observer;
         this.random = config.random();
         this.events = new EventRecorder(api, config.schedulerName(), config.host(), clock);
         this.devices = new DevicesState(config.selectors());
@@ -78,13 +86,19 @@ public final class Scheduler implements AutoCloseable {
         this.spread = new DefaultSpread(informers);
         this.budgets = informers.of(PodDisruptionBudget.class);
         this.placer = new NodeChooser(state, random);
-        this.binder = new Binder(api, events, new ClaimBinding(api, informers), deviceBinding, this::bindingFailed);
+        this.binder = new Binder(
+                api,
+                events,
+                new ClaimBinding(api, informers),
+                deviceBinding,
+                new Binder.Callbacks(request -> observer.scheduled(request.attempt()), this::bindingFailed));
         this.failures = new FailureReporter(api, events, config.schedulerName(), clock, this::reportFailed);
         changes.listen(informers, spread);
     }
 
     /** Waits for the informers to sync, then starts scheduling. */
     public void start() throws InterruptedException {
+        observer.started(() -> pending);
         thread.start();
         while (!informers.start(FIRST_LISTS)) {
             LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("scheduler is waiting for informer caches to sync");
@@ -96,6 +110,7 @@ public final class Scheduler implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        observer.stopped();
         thread.interrupt();
         binder.close();
         failures.close();
@@ -118,6 +133,7 @@ public final class Scheduler implements AutoCloseable {
     private void step() throws InterruptedException {
         boolean hasSlot = binder.reserve(POLL);
         applyChanges();
+        pending = queue.counts();
         if (!hasSlot) {
             return;
         }
@@ -147,41 +163,47 @@ public final class Scheduler implements AutoCloseable {
     /** Returns true if the pod is being bound. */
     private boolean attempt(PodInfo pod) {
         changes.beginAttempt();
+        SchedulingAttempt attempt = queue.beginAttempt(pod.uid(), System.nanoTime());
         try {
             if (!pod.pod().getSpec().getResourceClaims().isEmpty() && !PodResourceClaims.areNamed(pod.pod())) {
-                queue.park(
-                        pod,
-                        true,
-                        System.nanoTime()); // its status changes when the claims are created from their templates
+                // its status changes when the claims are created from their templates
+                queue.park(pod, true, System.nanoTime());
+                observer.unschedulable(attempt);
                 return false;
             }
             Placement placement = placer.choose(pod, spread.constraintsOf(pod));
+            observer.decided(attempt);
             switch (placement) {
-                case Placement.On on -> bind(pod, on);
+                case Placement.On on -> {
+                    bind(pod, on, attempt);
+                    return true;
+                }
                 case Placement.Blocked blocked -> report(pod, blocked);
                 case Placement.Nowhere nowhere -> report(pod, nowhere);
             }
-            return placement instanceof Placement.On;
+            observer.unschedulable(attempt);
+            return false;
         } catch (RuntimeException e) { // top-level handler for one pod, which is retried after its back-off
             if (!closed) {
                 LOG.atWarn()
                         .addKeyValue("pod", ObjectKey.of(pod.pod()))
                         .setCause(e)
                         .log("failed to schedule a pod");
+                observer.failed(attempt);
             }
             queue.park(pod, false, System.nanoTime());
             return false;
         }
     }
 
-    private void bind(PodInfo pod, Placement.On on) {
+    private void bind(PodInfo pod, Placement.On on, SchedulingAttempt attempt) {
         if (!on.devices().isEmpty()) {
             devices.assume(on.devices());
         }
         queue.remove(pod.uid());
         failures.cancel(pod.uid());
         state.assume(pod, on.node());
-        binder.bind(new Binder.Request(pod.pod(), pod.claims(), on.node(), on.devices()));
+        binder.bind(new Binder.Request(pod.pod(), pod.claims(), on.node(), on.devices(), attempt));
     }
 
     private void report(PodInfo pod, Placement.Blocked blocked) {
@@ -195,6 +217,10 @@ public final class Scheduler implements AutoCloseable {
     private void report(PodInfo pod, Placement.Nowhere nowhere) {
         Optional<Preemption> preemption =
                 Preemption.choose(pod, state, () -> new DisruptionBudgets(budgets.all()), random);
+        if (nowhere.nodes() > 0) {
+            observer.preemptionTried(
+                    preemption.map(chosen -> chosen.victims().size()).orElse(0));
+        }
         Optional<String> nominated = preemption
                 .map(Preemption::node)
                 .or(() -> pod.nominatedNode().filter(_ -> Preemption.isMakingSpace(pod, state)));
@@ -233,23 +259,27 @@ public final class Scheduler implements AutoCloseable {
     }
 
     private void bindingFailed(Binder.Request request, Optional<String> rejection) {
+        observer.failed(request.attempt());
         String uid = request.pod().getMetadata().getUid();
         inbox.post(
                 new FailedBinding(uid),
                 true,
-                () -> state.forget(uid).filter(changes::isPending).ifPresent(pod -> retry(PodInfo.of(pod), rejection)));
+                () -> state.forget(uid)
+                        .filter(changes::isPending)
+                        .ifPresent(pod -> retry(PodInfo.of(pod), request.attempt(), rejection)));
         if (!request.devices().isEmpty()) {
             changes.devicesChanged(); // the devices are free again, although no object has changed
         }
     }
 
-    private void retry(PodInfo pod, Optional<String> rejection) {
+    private void retry(PodInfo pod, SchedulingAttempt failed, Optional<String> rejection) {
         if (rejection.isPresent()) {
             queue.postpone(pod, System.nanoTime());
             failures.report(FailureReporter.Report.error(pod.pod(), rejection.get()));
         } else {
             queue.put(pod);
         }
+        queue.continueAfter(pod.uid(), failed);
     }
 
     private void reportFailed(Pod pod) {

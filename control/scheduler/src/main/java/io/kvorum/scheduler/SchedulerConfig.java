@@ -8,7 +8,9 @@ import java.util.random.RandomGenerator;
  * events, and the evaluator of device selectors.
  */
 public record SchedulerConfig(String schedulerName, RandomGenerator random, String host, DeviceSelectors selectors) {
+    public static final String DEFAULT_NAME = "default-scheduler";
+
     public static SchedulerConfig defaults(RandomGenerator random, String host, DeviceSelectors selectors) {
-        return new SchedulerConfig("default-scheduler", random, host, selectors);
+        return new SchedulerConfig(DEFAULT_NAME, random, host, selectors);
     }
 }

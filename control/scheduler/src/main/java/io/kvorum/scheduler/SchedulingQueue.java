@@ -46,7 +46,11 @@ final class SchedulingQueue {
         private final long order;
         private final int priority;
         private PodInfo pod;
+        /** Determines the back-off. */
         private int attempts;
+
+        private int attemptsBegun;
+        private long queuedNanos = System.nanoTime();
         private long notBeforeNanos;
         private long dueNanos;
         private List<Object> events = List.of();
@@ -73,10 +77,23 @@ final class SchedulingQueue {
 
     private final Map<Object, Set<Entry>> byEvent = new HashMap<>();
     private final SelectorIndex<Watch> byPodSelector = new SelectorIndex<>();
+    /** The UIDs of the pods that wait for their scheduling gates. They are only counted. */
+    private final Set<String> gated = new HashSet<>();
+
+    private int parkedCount;
     private long order;
 
     boolean isEmpty() {
         return entries.isEmpty();
+    }
+
+    PendingPods counts() {
+        return new PendingPods(ready.size(), delayed.size() - parkedCount, parkedCount, gated.size());
+    }
+
+    /** PendingPods a pod as gated until it is put or removed. */
+    void putGated(String uid) {
+        gated.add(uid);
     }
 
     /** Adds or updates a pending pod. It is ready at once if it is new or has changed in a way that scheduling reads. */
@@ -103,7 +120,21 @@ final class SchedulingQueue {
         delayed.add(entry);
     }
 
+    /** PendingPods an attempt for a pod that {@link #next} returned. */
+    SchedulingAttempt beginAttempt(String uid, long nowNanos) {
+        Entry entry = Objects.requireNonNull(entries.get(uid));
+        return new SchedulingAttempt(++entry.attemptsBegun, entry.queuedNanos, nowNanos);
+    }
+
+    /** Restores the history of a pod that was added again after its binding failed. */
+    void continueAfter(String uid, SchedulingAttempt failed) {
+        Entry entry = Objects.requireNonNull(entries.get(uid));
+        entry.attemptsBegun = failed.number();
+        entry.queuedNanos = failed.queuedNanos();
+    }
+
     void remove(String uid) {
+        gated.remove(uid);
         Entry entry = entries.remove(uid);
         if (entry != null) {
             detach(entry);
@@ -137,6 +168,7 @@ final class SchedulingQueue {
         entry.dueNanos = nowNanos + LONGEST.toNanos();
         delayed.add(entry);
         entry.events = helpfulEvents(pod, isBlocked);
+        parkedCount++;
         for (Object event : entry.events) {
             byEvent.computeIfAbsent(event, _ -> new HashSet<>()).add(entry);
         }
@@ -196,6 +228,7 @@ final class SchedulingQueue {
     private Entry newEntry(PodInfo pod) {
         Entry entry = new Entry(pod, order++);
         entries.put(pod.uid(), entry);
+        gated.remove(pod.uid());
         return entry;
     }
 
@@ -204,6 +237,9 @@ final class SchedulingQueue {
             return;
         }
         delayed.remove(entry);
+        if (!entry.events.isEmpty()) {
+            parkedCount--;
+        }
         for (Object event : entry.events) {
             byEvent.computeIfPresent(event, (_, parked) -> parked.remove(entry) && parked.isEmpty() ? null : parked);
         }

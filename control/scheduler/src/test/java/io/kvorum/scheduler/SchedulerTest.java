@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaimBuilder;
+import io.fabric8.kubernetes.api.model.PodSchedulingGate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
@@ -21,6 +22,9 @@ import io.kvorum.client.volume.VolumeAnnotations;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +36,7 @@ class SchedulerTest {
     private final KubernetesClient client = Clients.inProcess(server, List.of());
     private final ObjectApi api = new ObjectApi(client);
     private final Informers informers = new Informers(client);
+    private final RecordingObserver observer = new RecordingObserver();
     private final Scheduler scheduler = new Scheduler(
             client,
             informers,
@@ -39,6 +44,7 @@ class SchedulerTest {
                     new Random(7),
                     "test",
                     (expression, _, device) -> device.getName().startsWith(expression)),
+            observer,
             InstantSource.system());
 
     @BeforeEach
@@ -88,6 +94,32 @@ class SchedulerTest {
                 () -> assertThat(PodState.condition(pod("p"), "PodScheduled")).isPresent());
         api.create(Sample.node("late", "2", "8Gi"));
         eventually(() -> assertThat(pod("p").getSpec().getNodeName()).isEqualTo("late"));
+    }
+
+    @Test
+    void observerSeesAttemptsAndPendingPods() {
+        api.create(Sample.node("a", "1", "8Gi"));
+        api.create(Sample.pod("small", "1"));
+        eventually(() -> assertThat(observer.events).contains("scheduled"));
+        Pod gated = Sample.pod("gated", "1");
+        gated.getSpec().setSchedulingGates(List.of(new PodSchedulingGate("example.com/gate")));
+        api.create(gated);
+        api.create(Sample.pod("large", "2"));
+        eventually(() -> assertThat(observer.pending.get()).isEqualTo(new PendingPods(0, 0, 1, 1)));
+        assertThat(observer.events).contains("unschedulable");
+    }
+
+    @Test
+    void observerSeesPreemptions() {
+        api.create(Sample.node("a", "1", "8Gi"));
+        api.create(Sample.pod("victim", "1"));
+        eventually(() -> assertThat(bound()).hasSize(1));
+        Pod important = Sample.pod("important", "1");
+        important.getSpec().setPriority(10);
+
+        api.create(important);
+
+        eventually(() -> assertThat(observer.events).contains("victims: 1"));
     }
 
     @Test
@@ -277,5 +309,30 @@ class SchedulerTest {
 
     private List<Pod> all() {
         return client.pods().inNamespace("default").list().getItems();
+    }
+
+    private static final class RecordingObserver implements SchedulerObserver {
+        private final Set<String> events = ConcurrentHashMap.newKeySet();
+        private volatile Supplier<PendingPods> pending = () -> PendingPods.NONE;
+
+        @Override
+        public void started(Supplier<PendingPods> source) {
+            pending = source;
+        }
+
+        @Override
+        public void scheduled(SchedulingAttempt attempt) {
+            events.add("scheduled");
+        }
+
+        @Override
+        public void unschedulable(SchedulingAttempt attempt) {
+            events.add("unschedulable");
+        }
+
+        @Override
+        public void preemptionTried(int victims) {
+            events.add("victims: " + victims);
+        }
     }
 }

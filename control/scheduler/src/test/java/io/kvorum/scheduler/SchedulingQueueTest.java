@@ -38,6 +38,34 @@ class SchedulingQueueTest {
     }
 
     @Test
+    void countsFollowAPodThroughItsStates() {
+        PodInfo pod = PodInfo.of(Sample.pod("p", "1"));
+        queue.putGated(pod.uid());
+        assertThat(queue.counts()).isEqualTo(new PendingPods(0, 0, 0, 1));
+        queue.put(pod);
+        assertThat(queue.counts()).isEqualTo(new PendingPods(1, 0, 0, 0));
+        queue.park(pod, false, 0);
+        assertThat(queue.counts()).isEqualTo(new PendingPods(0, 0, 1, 0));
+        queue.wake(SchedulingQueue.Event.NODE_CHANGED);
+        assertThat(queue.counts()).isEqualTo(new PendingPods(0, 1, 0, 0));
+        queue.remove(pod.uid());
+        assertThat(queue.counts()).isEqualTo(PendingPods.NONE);
+    }
+
+    @Test
+    void attemptsContinueAfterAFailedBinding() {
+        PodInfo pod = PodInfo.of(Sample.pod("p", "1"));
+        queue.put(pod);
+        SchedulingAttempt first = queue.beginAttempt(pod.uid(), 0);
+        queue.remove(pod.uid());
+
+        queue.postpone(pod, 0);
+        queue.continueAfter(pod.uid(), first);
+
+        assertThat(queue.beginAttempt(pod.uid(), 5)).isEqualTo(new SchedulingAttempt(2, first.queuedNanos(), 5));
+    }
+
+    @Test
     void aBindingWakesOnlyThePodsThatSelectTheBoundPod() {
         park(Sample.pod("large", "100"));
         park(near("db"));

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -67,6 +68,11 @@ public final class GarbageCollector implements Controller {
     public GarbageCollector(ControllerContext context) {
         this.context = context;
         this.discovery = new Discovery(context.api().client());
+    }
+
+    @Override
+    public void forEachQueue(BiConsumer<String, WorkQueue<?>> receiver) {
+        receiver.accept("garbage_collector_attempt_to_delete", queue);
     }
 
     @Override

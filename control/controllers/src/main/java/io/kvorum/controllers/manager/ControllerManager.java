@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.reconcile.WorkQueue;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.apiservice.ApiServiceController;
@@ -50,6 +51,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,6 +114,11 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(new LoadBalancerCleanupController(context));
         controllers.add(new ServiceCidrController(context));
         controllers.add(new AutoscalerController(context.as("horizontal-pod-autoscaler")));
+    }
+
+    /** Passes each controller's work queue to the receiver, with its name for metrics. Two queues may have the same name. */
+    public void forEachQueue(BiConsumer<String, WorkQueue<?>> receiver) {
+        controllers.forEach(controller -> controller.forEachQueue(receiver));
     }
 
     /** Waits for the informers to sync, so that no controller acts on incomplete data, then starts every controller. */
