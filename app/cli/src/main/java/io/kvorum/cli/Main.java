@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import io.kvorum.cli.options.ConfiguredDefaults;
 import io.kvorum.cli.snapshot.SnapshotArguments;
 import io.kvorum.cli.snapshot.SnapshotCommand;
+import io.kvorum.cli.status.StatusCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Entry point: selects and runs a command. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
+/** Entry point: selects and runs a command. Exit codes: 0 for success, 1 for failure, 2 for a usage error. A command may define more. */
 @Command(
         name = "kvorum",
         versionProvider = VersionLine.class,
@@ -76,6 +77,7 @@ public final class Main implements Runnable {
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         commands.put("server", ServerCommand.class);
         commands.put("agent", AgentCommand.class);
+        commands.put("status", StatusCommand.class);
         commands.put("token", TokenCommand.class);
         commands.put("certificate", CertificateCommand.class);
         commands.put("secrets-encrypt", SecretsEncryptCommand.class);

@@ -80,8 +80,17 @@ public record ClusterStatus(
             @Nullable Instant s3,
             @Nullable RestoreTest restoreTest) {}
 
-    /** The result of a scheduled test restore of the newest snapshot. */
-    public record RestoreTest(Instant time, String snapshot, boolean isPassed, String message) {}
+    /** The result of a scheduled test restore of the newest snapshot. A skipped test has neither passed nor failed. */
+    public record RestoreTest(Instant time, String snapshot, boolean isPassed, boolean isSkipped, String message) {
+        /** The result of a test that ran. */
+        public RestoreTest(Instant time, String snapshot, boolean isPassed, String message) {
+            this(time, snapshot, isPassed, false, message);
+        }
+
+        public boolean isFailed() {
+            return !isPassed && !isSkipped;
+        }
+    }
 
     /** A certificate and its expiry. */
     public record Certificate(String name, Instant expires) {}

@@ -43,7 +43,7 @@ public final class EtcdProbe implements DatastoreProbe {
                 status.leadership().isSelf(),
                 status.leadership().leader() != null,
                 status.appliedIndex(),
-                status.sizeBytes(),
+                status.sizeInUseBytes(),
                 store.trouble().orElse(null));
     }
 
@@ -79,7 +79,7 @@ public final class EtcdProbe implements DatastoreProbe {
                 .distinct()
                 .flatMap(kind -> message(kind).stream())
                 .toList();
-        return new Usage(store.memberStatus().sizeBytes(), store.upkeep().quotaBytes(), alarms);
+        return new Usage(store.memberStatus().sizeInUseBytes(), store.upkeep().quotaBytes(), alarms);
     }
 
     private static Optional<String> message(Alarm.Kind alarm) {

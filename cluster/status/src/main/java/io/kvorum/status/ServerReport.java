@@ -1,7 +1,6 @@
 package io.kvorum.status;
 
 import io.kvorum.status.ClusterStatus.Certificate;
-import io.kvorum.status.ClusterStatus.Snapshots;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -12,7 +11,7 @@ record ServerReport(
         String name,
         String version,
         DatastoreProbe.Replica replica,
-        Snapshots snapshots,
+        SnapshotState snapshots,
         @Nullable Certificate nextExpiry) {
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance
@@ -23,8 +22,10 @@ record ServerReport(
                 .put("connected", replica.isConnected())
                 .put("appliedIndex", replica.appliedIndex())
                 .put("sizeBytes", replica.sizeBytes())
-                .put("problem", replica.problem());
-        json.set("snapshots", StatusJson.write(snapshots));
+                .put("problem", replica.problem())
+                .put("localSnapshotOverdue", snapshots.isLocalOverdue())
+                .put("s3SnapshotOverdue", snapshots.isS3Overdue());
+        json.set("snapshots", StatusJson.write(snapshots.latest()));
         json.set("nextExpiry", StatusJson.write(nextExpiry));
         return json;
     }
@@ -39,7 +40,10 @@ record ServerReport(
                         StatusJson.number(json.path("appliedIndex")),
                         StatusJson.number(json.path("sizeBytes")),
                         StatusJson.string(json.path("problem"))),
-                StatusJson.snapshots(json.path("snapshots")),
+                new SnapshotState(
+                        StatusJson.snapshots(json.path("snapshots")),
+                        json.path("localSnapshotOverdue").asBoolean(false),
+                        json.path("s3SnapshotOverdue").asBoolean(false)),
                 StatusJson.certificate(json.path("nextExpiry")));
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,13 @@ final class StatusAssessment {
         problems.addAll(seen.datastore().usage().alarms());
         boolean isUnavailable = !problems.isEmpty();
         servers.forEach(server -> problem(server).ifPresent(problems::add));
-        Stream.of(nodeProblem(), quotaProblem(), restoreProblem(), certificateProblem())
+        Stream.of(
+                        nodeProblem(),
+                        quotaProblem(),
+                        overdue(SnapshotState::isLocalOverdue, "saved"),
+                        overdue(SnapshotState::isS3Overdue, "uploaded to S3"),
+                        restoreProblem(),
+                        certificateProblem())
                 .flatMap(Optional::stream)
                 .forEach(problems::add);
         return new ClusterStatus(
@@ -183,22 +190,33 @@ final class StatusAssessment {
 
     private @Nullable Instant newest(Function<ClusterStatus.Snapshots, @Nullable Instant> time) {
         return reports()
-                .flatMap(report -> Stream.ofNullable(time.apply(report.snapshots())))
+                .flatMap(report ->
+                        Stream.ofNullable(time.apply(report.snapshots().latest())))
                 .max(Instant::compareTo)
                 .orElse(null);
+    }
+
+    private Optional<String> overdue(Predicate<SnapshotState> isOverdue, String action) {
+        List<String> names = reports()
+                .filter(report -> isOverdue.test(report.snapshots()))
+                .map(ServerReport::name)
+                .toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("The last two scheduled snapshots of %s were not %s."
+                        .formatted(String.join(", ", names), action));
     }
 
     /** Each server tests its own snapshots, so a failure on one takes precedence over a later success on another. */
     private Optional<RestoreTest> restoreTest() {
         return reports()
-                .flatMap(report -> Stream.ofNullable(report.snapshots().restoreTest()))
-                .max(Comparator.comparing((RestoreTest test) -> !test.isPassed())
-                        .thenComparing(RestoreTest::time));
+                .flatMap(report -> Stream.ofNullable(report.snapshots().latest().restoreTest()))
+                .max(Comparator.comparing(RestoreTest::isFailed).thenComparing(RestoreTest::time));
     }
 
     private Optional<String> restoreProblem() {
         return restoreTest()
-                .filter(test -> !test.isPassed())
+                .filter(RestoreTest::isFailed)
                 .map(test -> "The restore test of snapshot %s failed: %s.".formatted(test.snapshot(), test.message()));
     }
 

@@ -52,7 +52,11 @@ final class StatusCollector {
         Duration usageLimit = reason == null || datastore.isReplicated() ? LIMIT : Duration.ZERO;
         return new StatusAssessment(new Observation(
                         clock.instant(),
-                        self.get().name(),
+                        servers.stream()
+                                .filter(server -> server.member().isSelf())
+                                .map(Observation.Server::name)
+                                .findFirst()
+                                .orElseGet(() -> self.get().name()),
                         servers,
                         listing.within(LIMIT).orElse(null),
                         new Observation.Datastore(

@@ -72,6 +72,7 @@ public final class StatusJson {
                 .put("time", text(test.time()))
                 .put("snapshot", test.snapshot())
                 .put("passed", test.isPassed())
+                .put("skipped", test.isSkipped())
                 .put("message", test.message());
         return json;
     }
@@ -138,6 +139,7 @@ public final class StatusJson {
                                 Instant.parse(test.path("time").asString("")),
                                 test.path("snapshot").asString(""),
                                 test.path("passed").asBoolean(false),
+                                test.path("skipped").asBoolean(false),
                                 test.path("message").asString(""))
                         : null);
     }

@@ -7,6 +7,7 @@ import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
+import io.kvorum.snapshots.SnapshotHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.Route;
@@ -41,20 +42,21 @@ public final class StatusService implements ServerComponent {
 
     private final LocalServer server;
     private final DatastoreProbe datastore;
-    private final Supplier<ClusterStatus.Snapshots> snapshots;
+    private final Supplier<Optional<SnapshotHealth>> snapshots;
     private final InstantSource clock;
     private final Supplier<Optional<Certificate>> nextExpiry;
     private final Supplier<ClusterStatus> status;
+    private final long startNanos = System.nanoTime();
 
     /** This server. {@code port} is its HTTPS port, on which it also queries the other servers. */
     public record LocalServer(
             String name, int port, Path dataDirectory, ServerCertificates certificates, ClusterApi api) {}
 
-    /** @param snapshots supplies the state of this server's snapshots, without blocking */
+    /** @param snapshots supplies the state of this server's snapshots; empty with an external datastore */
     public StatusService(
             LocalServer server,
             DatastoreProbe datastore,
-            Supplier<ClusterStatus.Snapshots> snapshots,
+            Supplier<Optional<SnapshotHealth>> snapshots,
             InstantSource clock) {
         this.server = server;
         this.datastore = datastore;
@@ -105,11 +107,15 @@ public final class StatusService implements ServerComponent {
     }
 
     private ServerReport report() {
+        Duration uptime = Duration.ofNanos(System.nanoTime() - startNanos);
         return new ServerReport(
                 server.name(),
                 Version.CURRENT.kubernetes(),
                 datastore.replica(),
-                snapshots.get(),
+                snapshots
+                        .get()
+                        .map(health -> SnapshotState.of(health, clock.instant(), uptime))
+                        .orElse(SnapshotState.NONE),
                 nextExpiry.get().orElse(null));
     }
 

@@ -3,8 +3,8 @@ package io.kvorum.server.health;
 import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.snapshots.Snapshots;
 import io.kvorum.sql.SqlStore;
-import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.DatastoreProbe;
 import io.kvorum.status.DatastoreProbe.Usage;
 import io.kvorum.status.EtcdProbe;
@@ -13,6 +13,7 @@ import io.kvorum.status.StatusService;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the service that collects the cluster's status. */
@@ -29,7 +30,9 @@ final class StatusStartup {
                         context.certificates(),
                         new ClusterApi(context.api(), context.certificates().supervisor())),
                 probe(context, datastore),
-                () -> new ClusterStatus.Snapshots(null, null, null),
+                () -> context.snapshots() instanceof Snapshots snapshots
+                        ? Optional.of(snapshots.health())
+                        : Optional.empty(),
                 context.clock());
     }
 

@@ -1,0 +1,185 @@
+package io.kvorum.cli.status;
+
+import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.ClusterStatus.Datastore;
+import io.kvorum.status.ClusterStatus.Node;
+import io.kvorum.status.ClusterStatus.Quorum;
+import io.kvorum.status.ClusterStatus.RestoreTest;
+import io.kvorum.status.ClusterStatus.Server;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Formats the status as one screen. Nodes are only counted, so the length does not grow with the cluster. */
+record StatusText(ClusterStatus status) {
+    private static final List<String> SIZE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+    private static final String UNKNOWN = "-";
+
+    String text() {
+        List<String> lines = new ArrayList<>(table(summary()));
+        lines.add("");
+        lines.addAll(table(servers()));
+        if (!status.problems().isEmpty()) {
+            lines.addAll(List.of("", "Problems:"));
+            status.problems().forEach(problem -> lines.add("- " + problem));
+            lines.add("Run `k3s doctor` for the causes and fixes.");
+        }
+        // Names and messages come from other hosts, and must not control the terminal.
+        return lines.stream().map(line -> line.replaceAll("\\p{Cc}", " ")).collect(Collectors.joining("\n"));
+    }
+
+    private List<List<String>> summary() {
+        List<List<String>> rows = new ArrayList<>();
+        String health = status.health().name().toLowerCase(Locale.ROOT);
+        rows.add(List.of("Cluster:", health + " (reported by " + status.reportedBy() + ")"));
+        rows.add(List.of(status.datastore().isReplicated() ? "Quorum:" : "Servers:", quorum()));
+        rows.add(List.of("Nodes:", nodes()));
+        rows.add(List.of("Datastore:", datastore()));
+        if (status.datastore().isExternal()) {
+            rows.add(List.of("Snapshots:", "not supported with an external datastore"));
+        } else {
+            ClusterStatus.Snapshots snapshots = status.snapshots();
+            rows.add(List.of("Snapshots:", "local " + age(snapshots.local()) + ", S3 " + age(snapshots.s3())));
+            rows.add(List.of("Restore test:", restoreTest()));
+        }
+        rows.add(List.of("Next expiry:", certificate()));
+        return rows;
+    }
+
+    private String quorum() {
+        Quorum quorum = status.quorum();
+        String reachable = quorum.reachableVoters() + " of " + count(quorum.voters(), "server") + " reachable";
+        if (!quorum.isPresent()) {
+            return status.datastore().isReplicated() ? "lost, " + reachable : reachable;
+        }
+        String leader = quorum.leader() == null ? "no leader" : "leader " + quorum.leader();
+        int failures = quorum.toleratedFailures();
+        return reachable + ", " + leader + ", tolerates "
+                + (failures == 0 ? "no failure" : count(failures, "more failure"));
+    }
+
+    private String nodes() {
+        List<Node> nodes = status.nodes();
+        if (nodes.isEmpty()) {
+            return "none";
+        }
+        Map<String, Long> versions =
+                nodes.stream().collect(Collectors.groupingBy(Node::version, TreeMap::new, Collectors.counting()));
+        String ready = nodes.stream().filter(Node::isReady).count() + " of " + nodes.size() + " ready";
+        return ready
+                + (status.quorum().isPresent() ? ", " : " (last known state), ")
+                + versions.entrySet().stream()
+                        .map(entry -> (versions.size() == 1 ? "" : entry.getValue() + " on ")
+                                + (entry.getKey().isEmpty() ? "unknown version" : entry.getKey()))
+                        .collect(Collectors.joining(", "));
+    }
+
+    private String datastore() {
+        Datastore datastore = status.datastore();
+        Long size = datastore.sizeBytes();
+        Long quota = datastore.quotaBytes();
+        String kind = datastore.isReplicated() ? "embedded etcd" : datastore.kind();
+        if (size == null) {
+            return kind;
+        }
+        return kind + ", " + size(size)
+                + (quota == null || quota <= 0 ? "" : " of " + size(quota) + " (" + size * 100 / quota + "%)");
+    }
+
+    private String restoreTest() {
+        RestoreTest test = status.snapshots().restoreTest();
+        if (test == null) {
+            return "none";
+        }
+        if (test.isSkipped()) {
+            return "skipped " + age(test.time()) + ": " + test.message();
+        }
+        return (test.isPassed() ? "passed " : "failed ") + age(test.time()) + " (" + test.snapshot() + ")";
+    }
+
+    private String certificate() {
+        Certificate next = status.nextExpiry();
+        if (next == null) {
+            return "unknown";
+        }
+        Duration left = Duration.between(status.time(), next.expires());
+        return "certificate " + next.name() + ", "
+                + (left.isNegative() ? "expired " + age(next.expires()) : "in " + duration(left));
+    }
+
+    private List<List<String>> servers() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("SERVER", "ADDRESS", "ROLE", "STATE", "LAG", "VERSION"));
+        for (Server server : status.servers()) {
+            rows.add(List.of(
+                    server.name(),
+                    server.address(),
+                    server.role(),
+                    server.isReachable() ? "reachable" : "unreachable",
+                    Objects.toString(server.lagEntries(), UNKNOWN),
+                    Objects.toString(server.version(), UNKNOWN)));
+        }
+        return rows;
+    }
+
+    private static List<String> table(List<List<String>> rows) {
+        int[] widths = new int[rows.getFirst().size()];
+        for (List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], row.get(i).length());
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        for (List<String> row : rows) {
+            var line = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                line.append(row.get(i)).repeat(' ', widths[i] + 2 - row.get(i).length());
+            }
+            lines.add(line.toString().stripTrailing());
+        }
+        return lines;
+    }
+
+    private String age(@Nullable Instant time) {
+        if (time == null) {
+            return "none";
+        }
+        Duration age = Duration.between(time, status.time());
+        return age.toMinutes() < 0 ? duration(age.negated()) + " in the future" : duration(age.abs()) + " ago";
+    }
+
+    private static String duration(Duration duration) {
+        if (duration.toDays() >= 2) {
+            return count(duration.toDays(), "day");
+        }
+        if (duration.toHours() >= 2) {
+            return count(duration.toHours(), "hour");
+        }
+        return duration.toMinutes() >= 1
+                ? count(duration.toMinutes(), "minute")
+                : count(duration.toSeconds(), "second");
+    }
+
+    private static String size(long bytes) {
+        double value = bytes / 1024.0;
+        int unit = 0;
+        while (value >= 1024 && unit < SIZE_UNITS.size() - 1) {
+            value /= 1024;
+            unit++;
+        }
+        long tenths = Math.round(value * 10);
+        return tenths / 10 + "." + tenths % 10 + " " + SIZE_UNITS.get(unit);
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,258 @@
+package io.kvorum.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.snapshots.SnapshotHealth;
+import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.ClusterStatus.Health;
+import io.kvorum.status.ClusterStatus.Quorum;
+import io.kvorum.status.ClusterStatus.RestoreTest;
+import io.kvorum.status.ClusterStatus.Snapshots;
+import io.kvorum.status.DatastoreProbe.Member;
+import io.kvorum.status.DatastoreProbe.Replica;
+import io.kvorum.status.DatastoreProbe.Usage;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class StatusCollectorTest {
+    private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
+    private static final Certificate VALID = new Certificate("client.crt", NOW.plus(Duration.ofDays(200)));
+
+    /** The responses by address. A missing address is unreachable. */
+    private final Map<String, Optional<ServerReport>> peers = new HashMap<>(
+            Map.of("10.0.0.2", Optional.of(report("b", 5000)), "10.0.0.3", Optional.of(report("c", 5000))));
+
+    private final List<Member> members = new ArrayList<>(List.of(
+            new Member("a", "10.0.0.1", true, false, true),
+            new Member("b", "10.0.0.2", false, false, false),
+            new Member("c", "10.0.0.3", false, false, false)));
+    private final List<NodeState> nodes =
+            new ArrayList<>(List.of(new NodeState("b", "10.0.0.2", true, List.of("control-plane"), "v0")));
+    private ServerReport self =
+            new ServerReport("a", "v1", new Replica(true, true, 5000L, 10L, null), SnapshotState.NONE, VALID);
+    private Usage usage = new Usage(10L, 100L, List.of());
+    private boolean isReplicated = true;
+    private @Nullable String outage;
+
+    @Test
+    void threeServersTolerateOneFailure() {
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.HEALTHY);
+        assertThat(status.quorum()).isEqualTo(new Quorum(true, "a", 3, 3, 1));
+    }
+
+    @Test
+    void unreachableServerDegradesTheCluster() {
+        peers.remove("10.0.0.3");
+
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.DEGRADED);
+        assertThat(status.quorum()).isEqualTo(new Quorum(true, "a", 3, 2, 0));
+        assertThat(status.problems()).containsExactly("Server c (10.0.0.3) is unreachable.");
+    }
+
+    @Test
+    void clusterWithoutQuorumHasNoLeader() {
+        peers.clear();
+        outage = "no quorum";
+
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.UNAVAILABLE);
+        assertThat(status.quorum()).isEqualTo(new Quorum(false, null, 3, 1, 0));
+        assertThat(status.problems()).startsWith("No quorum: writes need 2 of 3 servers, but a reaches only 1.");
+    }
+
+    @Test
+    void serverWithoutLeaderDoesNotCountTowardsTolerance() {
+        peers.put(
+                "10.0.0.3", Optional.of(report("c", new Replica(false, false, 5000L, 10L, null), SnapshotState.NONE)));
+
+        ClusterStatus status = collect();
+
+        assertThat(status.quorum()).isEqualTo(new Quorum(true, "a", 3, 3, 0));
+        assertThat(status.problems()).containsExactly("Server c is running, but is not connected to the datastore.");
+    }
+
+    @Test
+    void learnerDoesNotVote() {
+        members.add(new Member("d", "10.0.0.4", false, true, false));
+        peers.put("10.0.0.4", Optional.of(report("d", 5000)));
+
+        assertThat(collect().quorum()).isEqualTo(new Quorum(true, "a", 3, 3, 1));
+    }
+
+    @Test
+    void serverOfAnEarlierReleaseIsHealthyAndHasItsNodesVersion() {
+        peers.put("10.0.0.2", Optional.empty());
+
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.HEALTHY);
+        assertThat(status.servers()).contains(new ClusterStatus.Server("b", "10.0.0.2", "follower", true, "v0", null));
+    }
+
+    @Test
+    void laggingReplicaIsAProblem() {
+        peers.put("10.0.0.3", Optional.of(report("c", 1000)));
+
+        assertThat(collect().problems()).containsExactly("The replica of server c is 4000 entries behind.");
+    }
+
+    @Test
+    void largestReplicaIsComparedWithTheQuota() {
+        peers.put("10.0.0.3", Optional.of(report("c", new Replica(false, true, 5000L, 85L, null), SnapshotState.NONE)));
+
+        assertThat(collect().problems()).containsExactly("The datastore uses 85% of its quota.");
+    }
+
+    @Test
+    void alarmMakesTheClusterUnavailable() {
+        usage = new Usage(10L, 100L, List.of(Usage.NO_SPACE));
+
+        assertThat(collect().health()).isEqualTo(Health.UNAVAILABLE);
+    }
+
+    @Test
+    void nodeThatIsNotReadyIsAProblem() {
+        nodes.add(new NodeState("till", "10.0.0.9", false, List.of(), "v1"));
+
+        assertThat(collect().problems()).containsExactly("Node till is not ready.");
+    }
+
+    @Test
+    void certificateThatExpiresSoonIsAProblem() {
+        var expiring = new Certificate("client.crt", NOW.plus(Duration.ofDays(3)));
+        self = new ServerReport("a", "v1", self.replica(), SnapshotState.NONE, expiring);
+
+        assertThat(collect().problems())
+                .containsExactly("Certificate client.crt on a expires at 2026-05-04T12:00:00Z.");
+    }
+
+    @Test
+    void failedRestoreTestTakesPrecedenceOverALaterSuccess() {
+        tested("b", "10.0.0.2", new RestoreTest(NOW.minusSeconds(60), "old", false, "wrong checksum"));
+        tested("c", "10.0.0.3", new RestoreTest(NOW, "new", true, ""));
+
+        assertThat(collect().problems()).containsExactly("The restore test of snapshot old failed: wrong checksum.");
+    }
+
+    @Test
+    void skippedRestoreTestIsNotAProblem() {
+        tested("b", "10.0.0.2", new RestoreTest(NOW, "new", false, true, "no disk space"));
+
+        assertThat(collect().health()).isEqualTo(Health.HEALTHY);
+    }
+
+    @Test
+    void snapshotIsOverdueOnlyAfterTwoIntervalsOfUptime() {
+        var health = new SnapshotHealth(
+                Optional.of(NOW), Optional.empty(), Optional.of(Duration.ofHours(12)), true, Optional.empty());
+
+        self = report("a", self.replica(), SnapshotState.of(health, NOW, Duration.ofHours(23)));
+        assertThat(collect().problems()).isEmpty();
+
+        self = report("a", self.replica(), SnapshotState.of(health, NOW, Duration.ofHours(25)));
+        assertThat(collect().problems())
+                .containsExactly("The last two scheduled snapshots of a were not uploaded to S3.");
+    }
+
+    @Test
+    void externalDatastoreNeedsOneServerAndListsEachOnce() {
+        isReplicated = false;
+        members.add(new Member("192.0.2.2", "192.0.2.2", false, false, false));
+        peers.put("192.0.2.2", peers.get("10.0.0.2"));
+
+        assertThat(collect().quorum()).isEqualTo(new Quorum(true, "a", 3, 3, 2));
+    }
+
+    @Test
+    void statusAndReportSurviveJson() {
+        tested("b", "10.0.0.2", new RestoreTest(NOW, "new", false, true, "no disk space"));
+        peers.remove("10.0.0.3");
+        ClusterStatus status = collect();
+        ServerReport report = peers.get("10.0.0.2").orElseThrow();
+
+        assertThat(StatusJson.read(StatusJson.write(status))).isEqualTo(status);
+        assertThat(ServerReport.of(report.json())).isEqualTo(report);
+    }
+
+    @Test
+    void cachedValueIsComputedAgainAfterItsLifetime() {
+        var nanos = new AtomicLong();
+        var value = new CachedValue<>(new AtomicLong()::incrementAndGet, Duration.ofNanos(10), nanos::get);
+
+        assertThat(List.of(value.get(), value.get())).containsExactly(1L, 1L);
+        nanos.set(10);
+        assertThat(value.get()).isEqualTo(2);
+    }
+
+    private void tested(String name, String address, RestoreTest test) {
+        var snapshots = new SnapshotState(new Snapshots(NOW, null, test), false, false);
+        peers.put(address, Optional.of(report(name, new Replica(false, true, 5000L, 10L, null), snapshots)));
+    }
+
+    private static ServerReport report(String name, long appliedIndex) {
+        return report(name, new Replica(false, true, appliedIndex, 10L, null), SnapshotState.NONE);
+    }
+
+    private static ServerReport report(String name, Replica replica, SnapshotState snapshots) {
+        return new ServerReport(name, "v1", replica, snapshots, VALID);
+    }
+
+    private ClusterStatus collect() {
+        StatusCollector.Peers network = address -> {
+            Optional<ServerReport> response = peers.get(address);
+            if (response == null) {
+                throw new ConnectException();
+            }
+            return response;
+        };
+        return new StatusCollector(new FakeProbe(), () -> self, network, () -> nodes, InstantSource.fixed(NOW))
+                .collect();
+    }
+
+    private final class FakeProbe implements DatastoreProbe {
+        @Override
+        public boolean isReplicated() {
+            return isReplicated;
+        }
+
+        @Override
+        public Replica replica() {
+            return self.replica();
+        }
+
+        @Override
+        public List<Member> members(List<NodeState> known) {
+            return members;
+        }
+
+        @Override
+        public Usage usage() {
+            return usage;
+        }
+
+        @Override
+        public Optional<String> outage() {
+            return Optional.ofNullable(outage);
+        }
+
+        @Override
+        public String kind() {
+            return isReplicated ? "etcd" : "PostgreSQL";
+        }
+    }
+}
