@@ -1,0 +1,87 @@
+package io.kvorum.status.doctor.check;
+
+import io.kvorum.status.doctor.facts.Fact;
+import io.kvorum.status.doctor.facts.NodeFacts;
+import io.kvorum.status.doctor.facts.Peer;
+import io.kvorum.status.doctor.facts.ServerProfile;
+import io.kvorum.status.doctor.facts.ServerReport;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+
+/** Judges the members of the embedded etcd. */
+final class MemberChecks {
+    private static final String NO_ETCD = "the cluster does not use embedded etcd";
+
+    private MemberChecks() {}
+
+    static CheckResult withoutNode(
+            String self,
+            Fact<List<ServerReport.Member>> members,
+            Fact<List<NodeFacts>> nodes,
+            SortedMap<String, Fact<ServerProfile>> profiles,
+            List<Peer> peers) {
+        if (members.known().filter(List::isEmpty).isPresent()) {
+            return CheckResult.notApplicable("members", NO_ETCD);
+        }
+        var result = new ResultBuilder("members");
+        List<ServerReport.Member> known =
+                result.require("etcd members", members).orElse(List.of());
+        result.require("Nodes", nodes).ifPresent(all -> {
+            Set<String> expected = all.stream().map(NodeFacts::name).collect(Collectors.toCollection(HashSet::new));
+            profiles.values().stream()
+                    .flatMap(profile -> profile.known().stream())
+                    .filter(profile -> !profile.runsAgent())
+                    .forEach(profile -> expected.add(profile.name()));
+            known.stream()
+                    .filter(member -> !expected.contains(member.node()))
+                    .forEach(member -> result.add(withoutNode(self, member, peers)));
+        });
+        return result.build("every etcd member has a Node");
+    }
+
+    private static Finding withoutNode(String self, ServerReport.Member member, List<Peer> peers) {
+        String problem = "etcd member %s (%s) at %s has no Node"
+                .formatted(member.id(), member.node().isEmpty() ? "never started" : member.node(), member.address());
+        boolean isRunning = member.node().equals(self)
+                || peers.stream().anyMatch(peer -> peer.address().equals(member.address()) && peer.hasOpenPort());
+        if (isRunning) {
+            return new Finding(
+                    Finding.Severity.WARNING,
+                    problem,
+                    "Its kubelet has not registered. If the server is not just starting, restart it and read its log.",
+                    member.node().isEmpty() ? member.address() : member.node(),
+                    FixCommands.RESTART_SERVER);
+        }
+        return new Finding(
+                Finding.Severity.errorIf(!member.isLearner()),
+                problem,
+                "It is unreachable and kubectl does not show it, but %s. Remove it if its server will not return."
+                        .formatted(member.isLearner() ? "it is still a learner" : "it counts towards quorum"),
+                self,
+                "etcdctl member remove " + FixCommands.quote(member.id()));
+    }
+
+    /** @param url the URL at which a new server can join */
+    static CheckResult count(Fact<List<ServerReport.Member>> members, String url) {
+        if (members.known().filter(List::isEmpty).isPresent()) {
+            return CheckResult.notApplicable("server-count", NO_ETCD);
+        }
+        var result = new ResultBuilder("server-count");
+        long voters = result.require("etcd members", members).orElse(List.of()).stream()
+                .filter(member -> !member.isLearner())
+                .count();
+        if (voters > 0 && voters % 2 == 0) {
+            result.add(new Finding(
+                    Finding.Severity.WARNING,
+                    "the cluster has an even number of servers: " + voters,
+                    "Quorum needs %d of them, so the cluster tolerates no more failures than with %d. Add a server, with a copy of server/token, or remove one with kubectl delete node."
+                            .formatted(voters / 2 + 1, voters - 1),
+                    "a new host",
+                    "k3s server --server %s --token-file ./token".formatted(FixCommands.quote(url))));
+        }
+        return result.build("the number of voting members is odd: " + voters);
+    }
+}

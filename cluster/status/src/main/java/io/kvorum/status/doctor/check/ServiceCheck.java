@@ -1,0 +1,45 @@
+package io.kvorum.status.doctor.check;
+
+import io.kvorum.status.doctor.facts.Fact;
+import io.kvorum.status.doctor.facts.LocalNode;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Finds an invalid configuration, a stopped service and a datastore that accepts no writes. */
+final class ServiceCheck {
+    private ServiceCheck() {}
+
+    /** @param api the response of this host's API server; null on an agent */
+    static CheckResult judge(String self, LocalNode.Service service, @Nullable Fact<?> api, Fact<JsonNode> status) {
+        var result = new ResultBuilder("service");
+        String name = FixCommands.quote(service.name());
+        service.problems()
+                .forEach(problem -> result.add(new Finding(
+                        Finding.Severity.ERROR,
+                        "the configuration of %s is invalid: %s".formatted(self, problem),
+                        "The service cannot start with it. The other checks assume the default settings.",
+                        self,
+                        "vi /etc/rancher/k3s/config.yaml && systemctl restart " + name)));
+        boolean isServing = api == null ? service.isRunning() : api.value() != null;
+        if (!isServing) {
+            result.add(new Finding(
+                    Finding.Severity.ERROR,
+                    service.isRunning() && api != null
+                            ? "the server on %s does not serve the API: %s".formatted(self, api.reason())
+                            : "%s is not running on %s".formatted(service.name(), self),
+                    "Fix the other findings first. If it fails again, the end of its log has the reason.",
+                    self,
+                    "systemctl restart %1$s || journalctl -u %1$s -n 50".formatted(name)));
+        }
+        status.known()
+                .filter(known -> known.path("health").asString("").equalsIgnoreCase("unavailable"))
+                .ifPresent(known -> result.add(new Finding(
+                        Finding.Severity.ERROR,
+                        "the cluster accepts no writes: "
+                                + known.path("problems").path(0).asString("no quorum"),
+                        "Start the servers that are down; the command lists them. If they are lost, follow the recovery guide.",
+                        self,
+                        "k3s status")));
+        return result.build("the configuration is valid and %s is running".formatted(service.name()));
+    }
+}

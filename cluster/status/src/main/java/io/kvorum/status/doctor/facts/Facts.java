@@ -1,0 +1,37 @@
+package io.kvorum.status.doctor.facts;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Everything that one run gathers. The maps are keyed by node name, and include this host.
+ *
+ * @param localApi the response of this host's server to a request for its clock; null on an agent
+ * @param status the response of {@code /v1-k3s/status}
+ * @param nodeList the NodeList that {@code nodes} was read from
+ * @param unprobedNodes the number of agents beyond the limit of one run
+ */
+public record Facts(
+        LocalNode local,
+        @Nullable Fact<Peer.ClockOffset> localApi,
+        Fact<JsonNode> status,
+        Fact<JsonNode> nodeList,
+        Fact<List<NodeFacts>> nodes,
+        Fact<List<ServerReport.Member>> members,
+        List<Peer> peers,
+        int unprobedNodes,
+        SortedMap<String, Fact<HostFacts>> hosts,
+        SortedMap<String, Fact<ServerProfile>> profiles,
+        SortedMap<String, Fact<List<String>>> certificateNames,
+        Fact<WebhookFacts> webhooks) {
+    public Facts {
+        peers = List.copyOf(peers);
+        hosts = Collections.unmodifiableSortedMap(new TreeMap<>(hosts));
+        profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
+        certificateNames = Collections.unmodifiableSortedMap(new TreeMap<>(certificateNames));
+    }
+}

@@ -1,0 +1,44 @@
+package io.kvorum.status.doctor.facts;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Another node, as this host reaches it.
+ *
+ * @param ports the results of TCP connections
+ * @param vxlan true if the node responds through the VXLAN pod network; null if it is not used
+ * @param pathMtuBytes the largest packet that arrives unfragmented, up to this host's MTU
+ */
+public record Peer(
+        String name,
+        String address,
+        boolean isServer,
+        SortedMap<Integer, PortState> ports,
+        @Nullable Fact<Boolean> vxlan,
+        Fact<Integer> pathMtuBytes,
+        Fact<ClockOffset> clock) {
+    public static final int RAFT_PORT = 2380;
+    public static final int KUBELET_PORT = 10250;
+
+    public Peer {
+        ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
+    }
+
+    /** The result of a TCP connection attempt. */
+    public enum PortState {
+        OPEN,
+        REFUSED,
+        NO_RESPONSE
+    }
+
+    /** The amount by which the node's clock is ahead of this host's, and the largest error of that measurement. */
+    public record ClockOffset(Duration ahead, Duration uncertainty) {}
+
+    public boolean hasOpenPort() {
+        return ports.containsValue(PortState.OPEN);
+    }
+}

@@ -1,0 +1,194 @@
+package io.kvorum.status.doctor.probe;
+
+import io.kvorum.pki.Pem;
+import io.kvorum.status.doctor.facts.Fact;
+import io.kvorum.status.doctor.facts.Facts;
+import io.kvorum.status.doctor.facts.HostFacts;
+import io.kvorum.status.doctor.facts.LocalNode;
+import io.kvorum.status.doctor.facts.NodeFacts;
+import io.kvorum.status.doctor.facts.Peer;
+import io.kvorum.status.doctor.facts.ServerProfile;
+import io.kvorum.status.doctor.facts.ServerReport;
+import io.kvorum.status.doctor.facts.WebhookFacts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Runs the probes of one {@code k3s doctor} in parallel. It contacts only the cluster's nodes and {@code --server}. Used by one thread. */
+public final class FactGatherer implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(15);
+    private static final Duration WEBHOOK_LIMIT = Duration.ofSeconds(60);
+    private static final int MAX_AGENTS = 200;
+    private static final String SERVERS_ONLY = "available only on a server";
+
+    private final LocalNode local;
+    private final InstantSource clock;
+    private final ClusterClient supervisor;
+    private final ClusterClient api;
+    private final ClusterClient kubelets;
+
+    private record Answer<T>(URI server, T value) {}
+
+    private record ServerProbes(Probe<HostFacts> host, Probe<ServerReport> report, Probe<List<String>> names) {}
+
+    public FactGatherer(LocalNode local, InstantSource clock) {
+        this.local = local;
+        this.clock = clock;
+        boolean isServer = local.server() != null;
+        Path directory = local.host().dataDir().resolve(isServer ? "server/tls" : "agent");
+        this.supervisor = ClusterClient.forServers(directory, isServer ? "client-admin" : "client-kubelet");
+        // A kubelet may read only its own Node.
+        this.api = isServer ? supervisor : ClusterClient.forServers(directory, "client-kube-proxy");
+        this.kubelets = ClusterClient.forKubelets(directory);
+    }
+
+    public Facts gather() {
+        LocalNode.Server server = local.server();
+        // Measured first, so that the other probes do not compete with it.
+        HostFacts host = HostProbe.measure(local.host());
+        List<URI> lastKnown = KnownServers.of(local);
+        List<URI> seeds = Stream.of(
+                        Stream.ofNullable(server).map(LocalNode.Server::url),
+                        lastKnown.stream(),
+                        Stream.ofNullable(local.joinUrl()))
+                .flatMap(Function.identity())
+                .distinct()
+                .toList();
+        var nodeLists = request(api, seeds, "/api/v1/nodes?resourceVersion=0", JsonNode.class);
+        List<URI> privileged = server == null ? List.of() : seeds;
+        var statuses = request(supervisor, privileged, "/v1-k3s/status", JsonNode.class);
+        Fact<ServerReport> report = server == null
+                ? Fact.unknown(SERVERS_ONLY)
+                : Probe.firstKnown(request(supervisor, seeds, DoctorPaths.SERVER, ServerReport.class))
+                        .map(Answer::value);
+        Fact<Answer<JsonNode>> nodeList = Probe.firstKnown(nodeLists);
+        Fact<List<NodeFacts>> nodes = nodeList.map(list -> NodeListReader.read(list.value()));
+        var topology = Topology.of(local, lastKnown, report, nodes.known().orElse(List.of()));
+
+        var webhooks = Probe.start(WEBHOOK_LIMIT, () -> webhooks(nodeList.map(Answer::server)));
+        List<Supplier<Peer>> peers = startPeers(topology);
+        SortedMap<String, Fact<HostFacts>> hosts = new TreeMap<>(Map.of(local.name(), Fact.of(host)));
+        SortedMap<String, Fact<ServerProfile>> profiles = new TreeMap<>();
+        SortedMap<String, Fact<List<String>>> names = new TreeMap<>();
+        Fact<Peer.ClockOffset> localApi = null;
+        if (server != null) {
+            SortedMap<String, ServerProbes> others = startServers(topology);
+            localApi = Probe.start(LIMIT, () -> ClockProbe.measure(supervisor, server.url(), clock))
+                    .await();
+            profiles.put(local.name(), localProfile(server));
+            names.put(local.name(), localNames(server, localApi.value() != null));
+            others.forEach((name, probes) -> {
+                hosts.put(name, probes.host().await());
+                profiles.put(name, probes.report().await().map(ServerReport::profile));
+                names.put(name, probes.names().await());
+            });
+        }
+        return new Facts(
+                local,
+                localApi,
+                server == null
+                        ? Fact.unknown(SERVERS_ONLY)
+                        : Probe.firstKnown(statuses).map(Answer::value),
+                nodeList.map(Answer::value),
+                nodes,
+                topology.members(),
+                peers.stream().map(Supplier::get).toList(),
+                Math.max(0, topology.agents().size() - MAX_AGENTS),
+                hosts,
+                profiles,
+                names,
+                webhooks.await().flatMap(Function.identity()));
+    }
+
+    private static <T> List<Probe<Answer<T>>> request(
+            ClusterClient client, List<URI> servers, String path, Class<T> type) {
+        return servers.stream()
+                .map(server -> Probe.start(LIMIT, () -> new Answer<>(server, client.read(server, path, type))))
+                .toList();
+    }
+
+    private Fact<WebhookFacts> webhooks(Fact<URI> server) {
+        return local.server() == null
+                ? Fact.unknown(SERVERS_ONLY)
+                : server.flatMap(url -> new WebhookProbe(api, url).measure());
+    }
+
+    private List<Supplier<Peer>> startPeers(Topology topology) {
+        var probe = new PeerProbe(local.host().address(), supervisor, kubelets, clock);
+        return Stream.concat(
+                        topology.servers().stream(), topology.agents().stream().limit(MAX_AGENTS))
+                .map(probe::start)
+                .toList();
+    }
+
+    private SortedMap<String, ServerProbes> startServers(Topology topology) {
+        SortedMap<String, ServerProbes> probes = new TreeMap<>();
+        for (PeerProbe.Target target : topology.servers()) {
+            URI url = Objects.requireNonNull(target.api());
+            probes.put(
+                    target.name(),
+                    new ServerProbes(
+                            Probe.start(LIMIT, () -> supervisor.read(url, DoctorPaths.HOST, HostFacts.class)),
+                            Probe.start(LIMIT, () -> supervisor.read(url, DoctorPaths.SERVER, ServerReport.class)),
+                            Probe.start(LIMIT, () -> presentedNames(url))));
+        }
+        return probes;
+    }
+
+    /** Prefers the settings in effect to those in the configuration files. */
+    private Fact<ServerProfile> localProfile(LocalNode.Server server) {
+        Fact<ServerReport> running = Probe.start(
+                        LIMIT, () -> supervisor.read(server.url(), DoctorPaths.SERVER, ServerReport.class))
+                .await();
+        if (running.value() != null) {
+            return running.map(ServerReport::profile);
+        }
+        return local.service().problems().isEmpty()
+                ? Fact.of(server.profile())
+                : Fact.unknown("the configuration is invalid");
+    }
+
+    private Fact<List<String>> localNames(LocalNode.Server server, boolean isServing) {
+        Path file = local.host().dataDir().resolve("server/tls/serving-kube-apiserver.crt");
+        return Probe.start(
+                        LIMIT,
+                        () -> isServing
+                                ? presentedNames(server.url())
+                                : names(Pem.certificates(file).getFirst()))
+                .await();
+    }
+
+    private List<String> presentedNames(URI server)
+            throws IOException, InterruptedException, CertificateParsingException {
+        return names((X509Certificate)
+                supervisor.get(server, "/ping").sslSession().orElseThrow().getPeerCertificates()[0]);
+    }
+
+    private static List<String> names(X509Certificate certificate) throws CertificateParsingException {
+        return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        supervisor.close();
+        api.close();
+        kubelets.close();
+    }
+}

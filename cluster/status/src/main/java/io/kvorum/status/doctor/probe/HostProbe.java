@@ -1,0 +1,122 @@
+package io.kvorum.status.doctor.probe;
+
+import io.kvorum.status.doctor.facts.HostFacts;
+import io.kvorum.status.doctor.facts.HostPlan;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures this host's disks, memory and network interface. Stateless. */
+public final class HostProbe {
+    private static final Duration LIMIT = Duration.ofSeconds(8);
+    private static final Duration SYNC_BUDGET = Duration.ofSeconds(2);
+    private static final int SYNCS = 21;
+    private static final int PAGE_BYTES = 4096;
+    private static final Pattern SNAPSHOT_NAME = Pattern.compile("[^.].*-(\\d{9,11})(\\.zip)?");
+
+    private HostProbe() {}
+
+    public static HostFacts measure(HostPlan plan) {
+        HostPlan.Datastore datastore = plan.datastore();
+        var disks = Probe.start(LIMIT, () -> disks(plan));
+        var memory = Probe.start(LIMIT, () -> memory(Files.readString(Path.of("/proc/meminfo"))));
+        var uplink = Probe.start(LIMIT, () -> uplink(plan.address()));
+        if (datastore == null) {
+            return new HostFacts(disks.await(), memory.await(), uplink.await(), null, null);
+        }
+        var fsync = Probe.start(LIMIT, () -> fsync(plan.dataDir().resolve("server/db")));
+        var snapshots = Probe.start(LIMIT, () -> snapshots(plan.dataDir(), datastore));
+        return new HostFacts(disks.await(), memory.await(), uplink.await(), fsync.await(), snapshots.await());
+    }
+
+    private static List<HostFacts.Disk> disks(HostPlan plan) throws IOException {
+        Path data = plan.dataDir();
+        List<Path> directories = new ArrayList<>(List.of(
+                data, data.resolve("server/db"), data.resolve("agent/containerd"), Path.of("/var/lib/kubelet")));
+        if (plan.datastore() != null) {
+            directories.add(plan.datastore().snapshotDirectory());
+        }
+        Set<Object> devices = new HashSet<>();
+        List<HostFacts.Disk> disks = new ArrayList<>();
+        for (Path directory : directories) {
+            if ((directory.equals(data) || Files.exists(directory))
+                    && devices.add(Files.getAttribute(directory, "unix:dev"))) {
+                FileStore store = Files.getFileStore(directory);
+                disks.add(new HostFacts.Disk(directory.toString(), store.getUsableSpace(), store.getTotalSpace()));
+            }
+        }
+        return disks;
+    }
+
+    private static HostFacts.Memory memory(String meminfo) throws IOException {
+        return new HostFacts.Memory(bytes(meminfo, "MemAvailable"), bytes(meminfo, "MemTotal"));
+    }
+
+    private static long bytes(String meminfo, String field) throws IOException {
+        Matcher line = Pattern.compile(field + ":\\s+(\\d+) kB").matcher(meminfo);
+        if (!line.find()) {
+            throw new IOException("/proc/meminfo has no " + field);
+        }
+        return Long.parseLong(line.group(1)) << 10;
+    }
+
+    static HostFacts.Uplink uplink(String address) throws IOException {
+        NetworkInterface device = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address));
+        if (device == null) {
+            throw new IOException("no network interface has the node IP " + address);
+        }
+        return new HostFacts.Uplink(device.getName(), device.getMTU());
+    }
+
+    /** The file is unlinked as soon as it is open, so nothing remains even if the process is killed. */
+    private static HostFacts.Fsync fsync(Path directory) throws IOException {
+        Path file = directory.resolve(".doctor-" + ProcessHandle.current().pid() + "-"
+                + Thread.currentThread().threadId());
+        List<Duration> times = new ArrayList<>();
+        try (var channel = FileChannel.open(
+                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+            long end = System.nanoTime() + SYNC_BUDGET.toNanos();
+            do {
+                long begun = System.nanoTime();
+                channel.write(ByteBuffer.allocate(PAGE_BYTES));
+                channel.force(false);
+                times.add(Duration.ofNanos(System.nanoTime() - begun));
+            } while (times.size() < SYNCS && System.nanoTime() - end < 0);
+        }
+        Collections.sort(times);
+        return new HostFacts.Fsync(directory.toString(), times.get(times.size() / 2));
+    }
+
+    private static HostFacts.Snapshots snapshots(Path dataDir, HostPlan.Datastore datastore) throws IOException {
+        Path directory = datastore.snapshotDirectory();
+        Instant joined = Files.getLastModifiedTime(dataDir.resolve("server/tls/server-ca.crt"))
+                .toInstant();
+        try (Stream<Path> files = Files.exists(directory) ? Files.list(directory) : Stream.empty()) {
+            Instant newest = files.map(
+                            file -> SNAPSHOT_NAME.matcher(file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .map(name -> Instant.ofEpochSecond(Long.parseLong(name.group(1))))
+                    .max(Comparator.naturalOrder())
+                    .orElse(null);
+            return new HostFacts.Snapshots(
+                    directory.toString(), datastore.isScheduled(), newest, datastore.snapshotDue(), joined);
+        }
+    }
+}

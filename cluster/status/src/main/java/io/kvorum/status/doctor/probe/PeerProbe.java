@@ -1,0 +1,102 @@
+package io.kvorum.status.doctor.probe;
+
+import io.kvorum.status.doctor.facts.Peer;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the network path to another node, and its clock. Thread-safe. */
+final class PeerProbe {
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(4);
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final String VXLAN_DEVICE = "flannel.1";
+
+    private final String localAddress;
+    private final ClusterClient servers;
+    private final ClusterClient kubelets;
+    private final InstantSource clock;
+
+    /**
+     * A node to measure.
+     *
+     * @param api null for an agent
+     * @param vxlanAddress empty if this host does not reach it through VXLAN
+     */
+    record Target(String name, String address, @Nullable URI api, List<Integer> ports, String vxlanAddress) {}
+
+    PeerProbe(String localAddress, ClusterClient servers, ClusterClient kubelets, InstantSource clock) {
+        this.localAddress = localAddress;
+        this.servers = servers;
+        this.kubelets = kubelets;
+        this.clock = clock;
+    }
+
+    /** Starts all measurements, and returns a function that waits for them. */
+    Supplier<Peer> start(Target target) {
+        String address = target.address();
+        SortedMap<Integer, Probe<Peer.PortState>> ports = new TreeMap<>();
+        target.ports().forEach(port -> ports.put(port, Probe.start(LIMIT, () -> connect(address, port))));
+        Probe<Boolean> vxlan = target.vxlanAddress().isEmpty()
+                ? null
+                : Probe.start(LIMIT, () -> respondsThroughVxlan(target.vxlanAddress()));
+        var mtu = Probe.start(
+                LIMIT,
+                () -> PathMtu.measure(address, HostProbe.uplink(localAddress).mtuBytes()));
+        URI api = target.api();
+        var offset = Probe.start(
+                LIMIT,
+                () -> api == null
+                        ? ClockProbe.measure(kubelets, ClusterClient.url(address, Peer.KUBELET_PORT), clock)
+                        : ClockProbe.measure(servers, api, clock));
+        return () -> {
+            SortedMap<Integer, Peer.PortState> states = new TreeMap<>();
+            ports.forEach(
+                    (port, probe) -> states.put(port, probe.await().known().orElse(Peer.PortState.NO_RESPONSE)));
+            return new Peer(
+                    target.name(),
+                    address,
+                    api != null,
+                    states,
+                    vxlan == null ? null : vxlan.await(),
+                    mtu.await(),
+                    offset.await());
+        };
+    }
+
+    private static Peer.PortState connect(String address, int port) {
+        try (var socket = new Socket(java.net.Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(address, port), (int) CONNECT_LIMIT.toMillis());
+            return Peer.PortState.OPEN;
+        } catch (ConnectException e) {
+            return Peer.PortState.REFUSED;
+        } catch (IOException e) {
+            return Peer.PortState.NO_RESPONSE;
+        }
+    }
+
+    /** A refusal also proves that UDP passes in both directions. Without a route, the packet would leave the cluster, so none is sent. */
+    private static boolean respondsThroughVxlan(String address) throws IOException {
+        int destination = ByteBuffer.wrap(InetAddress.ofLiteral(address).getAddress())
+                .order(ByteOrder.nativeOrder())
+                .getInt();
+        String route = "%s\t%08X\t".formatted(VXLAN_DEVICE, destination);
+        if (Files.readAllLines(Path.of("/proc/net/route")).stream().noneMatch(line -> line.startsWith(route))) {
+            throw new IOException("this host has no route to its pods through " + VXLAN_DEVICE);
+        }
+        return connect(address, Peer.KUBELET_PORT) != Peer.PortState.NO_RESPONSE;
+    }
+}
