@@ -87,16 +87,16 @@ public record EmbeddedBackend(EmbeddedStore store) implements EtcdBackend {
     }
 
     @Override
+    public Optional<Proposals> proposals() {
+        return Optional.of(new Proposals(store.pendingProposals(), store.failedProposals()));
+    }
+
+    @Override
     public void describeTimes(MetricsText text) {
         text.family(
-                "etcd_disk_backend_commit_duration_seconds",
-                "The latency distributions of commit called by backend.",
-                "histogram");
+                "etcd_disk_backend_commit_duration_seconds", "Duration of commits to the database file.", "histogram");
         text.histogram("etcd_disk_backend_commit_duration_seconds", "", store.commits());
-        text.counter(
-                "etcd_server_slow_apply_total",
-                "The total number of slow apply requests (likely overloaded from slow disk).",
-                store.slowApplies());
+        text.counter("etcd_server_slow_apply_total", "Raft entries that were slow to apply.", store.slowApplies());
         try {
             log(text);
         } catch (LogUnavailable e) {
@@ -105,25 +105,22 @@ public record EmbeddedBackend(EmbeddedStore store) implements EtcdBackend {
     }
 
     private void log(MetricsText text) {
-        text.family(
-                "etcd_disk_wal_fsync_duration_seconds",
-                "The latency distributions of fsync called by WAL.",
-                "histogram");
+        text.family("etcd_disk_wal_fsync_duration_seconds", "Duration of fsync calls on the Raft log.", "histogram");
         text.histogram("etcd_disk_wal_fsync_duration_seconds", "", store.logSyncs());
-        text.family(
-                "etcd_network_peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers", "histogram");
+        text.family("etcd_network_peer_round_trip_time_seconds", "Round-trip time to each other member.", "histogram");
         Map<MemberId, PeerTraffic> traffic = store.traffic();
         traffic.forEach((peer, one) -> text.histogram(
                 "etcd_network_peer_round_trip_time_seconds", "To=\"%s\"".formatted(peer), one.roundTrips()));
-        text.family("etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.", "counter");
+        text.family("etcd_network_peer_sent_bytes_total", "Bytes sent to each other member.", "counter");
         traffic.forEach((peer, one) ->
                 text.line("etcd_network_peer_sent_bytes_total", "To=\"%s\"".formatted(peer), one.sentBytes()));
-        text.family(
-                "etcd_network_peer_received_bytes_total", "The total number of bytes received from peers.", "counter");
+        text.family("etcd_network_peer_received_bytes_total", "Bytes received from each other member.", "counter");
         traffic.forEach((peer, one) -> text.line(
                 "etcd_network_peer_received_bytes_total", "From=\"%s\"".formatted(peer), one.receivedBytes()));
         text.family(
-                "etcd_network_peer_sent_failures_total", "The total number of send failures from peers.", "counter");
+                "etcd_network_peer_sent_failures_total",
+                "Messages that could not be sent to each other member.",
+                "counter");
         traffic.forEach((peer, one) ->
                 text.line("etcd_network_peer_sent_failures_total", "To=\"%s\"".formatted(peer), one.failures()));
     }

@@ -49,6 +49,14 @@ public interface EtcdBackend {
     /** Returns a problem that an operator must fix; empty when healthy. */
     Optional<String> trouble();
 
+    /** The number of writes that are in progress, and of those that have failed. */
+    record Proposals(long pending, long failed) {}
+
+    /** Counts all writes, including those of the API server; empty if the store has no Raft log. */
+    default Optional<Proposals> proposals() {
+        return Optional.empty();
+    }
+
     /** Adds the disk and network latency metrics. */
     void describeTimes(MetricsText text);
 }

@@ -2,6 +2,7 @@ package io.kvorum.etcdserver.backend;
 
 import io.kvorum.raft.DurationHistogram;
 import java.math.BigDecimal;
+import java.util.List;
 
 /**
  * Writes the Prometheus text format as etcd's users expect it. Not thread-safe.
@@ -35,13 +36,18 @@ public final class MetricsText {
 
     /** @param labels without braces; empty for none */
     public void histogram(String name, String labels, DurationHistogram durations) {
+        histogram(name, labels, durations.buckets(), durations.totalSeconds());
+    }
+
+    /** @param buckets cumulative, in ascending order */
+    public void histogram(String name, String labels, List<DurationHistogram.Bucket> buckets, double totalSeconds) {
         long all = 0;
-        for (DurationHistogram.Bucket bucket : durations.buckets()) {
+        for (DurationHistogram.Bucket bucket : buckets) {
             String bound = Double.isInfinite(bucket.seconds()) ? "+Inf" : plain(bucket.seconds());
             line(name + "_bucket", (labels.isEmpty() ? "" : labels + ",") + "le=\"" + bound + "\"", bucket.count());
             all = bucket.count();
         }
-        line(name + "_sum", labels, Double.toString(durations.totalSeconds()));
+        line(name + "_sum", labels, Double.toString(totalSeconds));
         line(name + "_count", labels, all);
     }
 

@@ -1,11 +1,11 @@
 package io.kvorum.etcdserver.monitoring;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.kvorum.raft.DurationHistogram;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -27,7 +27,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         final LongAdder received = new LongAdder();
         final LongAdder sent = new LongAdder();
         /** The time from the first byte of a call to its completion. */
-        final DurationHistogram handling = new DurationHistogram(Duration.ofMillis(5), 11);
+        final CallDurations handling = new CallDurations();
 
         private final AtomicLongArray ended = new AtomicLongArray(Status.Code.values().length);
 
@@ -63,6 +63,15 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         }
     }
 
+    /** Starts the counters of a service's methods at zero, as etcd does, so that they exist before the first call. */
+    public void declare(ServerServiceDefinition service) {
+        service.getServiceDescriptor().getMethods().forEach(this::countersOf);
+    }
+
+    private OfMethod countersOf(MethodDescriptor<?, ?> method) {
+        return methods.computeIfAbsent(method.getFullMethodName(), _ -> new OfMethod(method.getType()));
+    }
+
     @Override
     public ServerStreamTracer newServerStreamTracer(String name, Metadata headers) {
         return new Tracer();
@@ -77,9 +86,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             isKnown = true;
-            method = methods.computeIfAbsent(
-                    call.getMethodDescriptor().getFullMethodName(),
-                    name -> new OfMethod(call.getMethodDescriptor().getType()));
+            method = countersOf(call.getMethodDescriptor());
             method.started.increment();
         }
 
@@ -110,7 +117,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
                 method.started.increment();
             }
             method.ended.incrementAndGet(status.getCode().value());
-            method.handling.note(System.nanoTime() - begun);
+            method.handling.observe(System.nanoTime() - begun);
         }
     }
 

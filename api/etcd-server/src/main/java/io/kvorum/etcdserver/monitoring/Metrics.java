@@ -46,7 +46,7 @@ final class Metrics {
             server(text, status);
             mvcc(text, status);
         } catch (StoreException e) {
-            text.gauge("etcd_server_has_leader", "Whether or not a leader exists.", 0);
+            text.gauge("etcd_server_has_leader", "1 if this member knows a leader.", 0);
         }
         store.describeTimes(text);
         proposals(text);
@@ -59,40 +59,39 @@ final class Metrics {
     private void server(MetricsText text, MemberStatus status) {
         text.gauge(
                 "etcd_server_has_leader",
-                "Whether or not a leader exists. 1 is existence, 0 is not.",
+                "1 if this member knows a leader.",
                 status.leadership().leader() == null ? 0 : 1);
         text.gauge(
                 "etcd_server_is_leader",
-                "Whether or not this member is a leader. 1 if is, 0 otherwise.",
+                "1 if this member is the leader.",
                 status.leadership().isSelf() ? 1 : 0);
-        text.gauge("etcd_server_is_learner", "Whether or not this member is a learner.", store.isLearner() ? 1 : 0);
+        text.gauge("etcd_server_is_learner", "1 if this member is a learner.", store.isLearner() ? 1 : 0);
         text.counter(
                 "etcd_server_leader_changes_seen_total",
-                "The number of leader changes seen.",
+                "Leader changes since this member started.",
                 sources.leader().changes());
         text.gauge(
                 "etcd_server_proposals_committed_total",
-                "The total number of consensus proposals committed.",
+                "Index of the last Raft entry that is committed and applied on this member.",
                 status.appliedIndex());
         text.gauge(
                 "etcd_server_proposals_applied_total",
-                "The total number of consensus proposals applied.",
+                "Index of the last Raft entry that this member applied.",
                 status.appliedIndex());
-        text.gauge(
-                "etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", store.quotaBytes());
+        text.gauge("etcd_server_quota_backend_bytes", "Size limit of the database.", store.quotaBytes());
         text.counter(
                 "etcd_server_health_success",
-                "The total number of successful health checks",
+                "Health checks that passed.",
                 sources.health().successes());
         text.counter(
                 "etcd_server_health_failures",
-                "The total number of failed health checks",
+                "Health checks that failed.",
                 sources.health().failures());
         text.family("etcd_server_version", "Running version, given in the label.", "gauge");
         text.line("etcd_server_version", "server_version=\"%s\"".formatted(version), 1);
         text.family("etcd_cluster_version", "Running version, given in the label.", "gauge");
         text.line("etcd_cluster_version", "cluster_version=\"%s\"".formatted(minor()), 1);
-        text.family("etcd_server_id", "Server or member ID in hexadecimal format.", "gauge");
+        text.family("etcd_server_id", "ID of this member, in the label.", "gauge");
         text.line("etcd_server_id", "server_id=\"%s\"".formatted(store.self()), 1);
     }
 
@@ -101,25 +100,34 @@ final class Metrics {
     }
 
     private static void mvcc(MetricsText text, MemberStatus status) {
-        text.gauge(
-                "etcd_mvcc_db_total_size_in_bytes",
-                "Total size of the underlying database physically allocated in bytes.",
-                status.sizeBytes());
+        text.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the database file.", status.sizeBytes());
         text.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
-                "Total size of the underlying database logically in use in bytes.",
+                "Size of the database without its free pages.",
                 status.sizeInUseBytes());
         text.gauge(
                 "etcd_debugging_mvcc_current_revision",
-                "The current revision of store.",
+                "Latest revision.",
                 status.store().revision().value());
         text.gauge(
                 "etcd_debugging_mvcc_compact_revision",
-                "The revision of the last compaction in store.",
+                "Revision up to which history is compacted.",
                 status.store().compacted().value());
     }
 
     private void proposals(MetricsText text) {
+        EtcdBackend.Proposals proposals = store.proposals().orElseGet(this::writeCalls);
+        text.gauge(
+                "etcd_server_proposals_pending",
+                "Writes that wait for their Raft entry to be applied.",
+                proposals.pending());
+        text.counter(
+                "etcd_server_proposals_failed_total",
+                "Writes that Raft rejected or whose outcome is unknown.",
+                proposals.failed());
+    }
+
+    private EtcdBackend.Proposals writeCalls() {
         long underWay = 0;
         long failed = 0;
         for (String name : PROPOSALS) {
@@ -129,8 +137,7 @@ final class Metrics {
                 failed += LOST.stream().mapToLong(method::ended).sum();
             }
         }
-        text.gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.", underWay);
-        text.counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.", failed);
+        return new EtcdBackend.Proposals(underWay, failed);
     }
 
     private void operations(MetricsText text) {
@@ -140,71 +147,65 @@ final class Metrics {
         operation(text, "txn", "KV/Txn");
         text.gauge(
                 "etcd_debugging_mvcc_watcher_total",
-                "Total number of watchers.",
+                "Open watches of etcd clients.",
                 sources.watches().watches());
         text.gauge(
                 "etcd_debugging_mvcc_watch_stream_total",
-                "Total number of watch streams.",
+                "Open watch streams of etcd clients.",
                 sources.watches().streams());
         text.gauge(
                 "etcd_debugging_mvcc_slow_watcher_total",
-                "Total number of unsynced slow watchers.",
+                "Watches that are blocked by a slow client.",
                 sources.watches().waiting());
         text.counter(
                 "etcd_debugging_mvcc_events_total",
-                "Total number of events sent by this member.",
+                "Watch events sent to etcd clients.",
                 sources.watches().events());
     }
 
     private void operation(MetricsText text, String name, String method) {
         long count = sources.calls().ended(API + method, Status.Code.OK);
-        String help = "Total number of %ss seen by this member.".formatted(name);
+        String help = "Successful %s calls of etcd clients.".formatted(name);
         text.counter("etcd_mvcc_%s_total".formatted(name), help, count);
         text.counter("etcd_debugging_mvcc_%s_total".formatted(name), help, count);
     }
 
     private void calls(MetricsText text) {
         Map<String, CallMetrics.OfMethod> methods = sources.calls().methods();
-        text.family("grpc_server_started_total", "Total number of RPCs started on the server.", "counter");
+        text.family("grpc_server_started_total", "Started gRPC calls, by method.", "counter");
         methods.forEach((name, one) -> text.line("grpc_server_started_total", labels(name, one), one.started.sum()));
-        text.family(
-                "grpc_server_handled_total",
-                "Total number of RPCs completed on the server, regardless of success or failure.",
-                "counter");
+        text.family("grpc_server_handled_total", "Completed gRPC calls, by method and status code.", "counter");
         methods.forEach((name, one) -> {
             for (Status.Code code : Status.Code.values()) {
-                if (one.ended(code) > 0) {
+                if (code == Status.Code.OK || one.ended(code) > 0) {
                     String labels = "grpc_code=\"%s\",%s".formatted(name(code), labels(name, one));
                     text.line("grpc_server_handled_total", labels, one.ended(code));
                 }
             }
         });
-        text.family(
-                "grpc_server_msg_received_total",
-                "Total number of RPC stream messages received on the server.",
-                "counter");
+        text.family("grpc_server_msg_received_total", "Received gRPC messages, by method.", "counter");
         methods.forEach(
                 (name, one) -> text.line("grpc_server_msg_received_total", labels(name, one), one.received.sum()));
-        text.family(
-                "grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", "counter");
+        text.family("grpc_server_msg_sent_total", "Sent gRPC messages, by method.", "counter");
         methods.forEach((name, one) -> text.line("grpc_server_msg_sent_total", labels(name, one), one.sent.sum()));
         // unary calls only: the duration of a watch stream is meaningless
-        text.family(
-                "grpc_server_handling_seconds",
-                "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.",
-                "histogram");
+        text.family("grpc_server_handling_seconds", "Duration of unary gRPC calls.", "histogram");
         methods.forEach((name, one) -> {
             if (one.type().equals("unary")) {
-                text.histogram("grpc_server_handling_seconds", labels(name, one), one.handling);
+                text.histogram(
+                        "grpc_server_handling_seconds",
+                        labels(name, one),
+                        one.handling.buckets(),
+                        one.handling.totalSeconds());
             }
         });
         text.counter(
                 "etcd_network_client_grpc_received_bytes_total",
-                "The total number of bytes received from grpc clients.",
+                "Bytes that gRPC clients sent to this member.",
                 sources.calls().receivedBytes());
         text.counter(
                 "etcd_network_client_grpc_sent_bytes_total",
-                "The total number of bytes sent to grpc clients.",
+                "Bytes that this member sent to gRPC clients.",
                 sources.calls().sentBytes());
     }
 
@@ -218,6 +219,9 @@ final class Metrics {
     private static String name(Status.Code code) {
         if (code == Status.Code.OK) {
             return "OK";
+        }
+        if (code == Status.Code.CANCELLED) {
+            return "Canceled"; // the spelling of gRPC for Go
         }
         StringBuilder name = new StringBuilder();
         for (String word : code.name().split("_", -1)) {

@@ -17,26 +17,29 @@ final class ProcessMetrics {
     static void write(MetricsText text) {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             text.counter(
-                    "process_cpu_seconds_total",
-                    "Total user and system CPU time spent in seconds.",
-                    system.getProcessCpuTime() / 1e9);
-            text.gauge("process_open_fds", "Number of open file descriptors.", system.getOpenFileDescriptorCount());
+                    "process_cpu_seconds_total", "CPU time of the whole process.", system.getProcessCpuTime() / 1e9);
             text.gauge(
-                    "process_max_fds", "Maximum number of open file descriptors.", system.getMaxFileDescriptorCount());
+                    "process_open_fds",
+                    "File descriptors that the process has open.",
+                    system.getOpenFileDescriptorCount());
+            text.gauge(
+                    "process_max_fds",
+                    "Limit on the file descriptors of the process.",
+                    system.getMaxFileDescriptorCount());
         }
         text.gauge(
                 "process_start_time_seconds",
-                "Start time of the process since unix epoch in seconds.",
+                "Unix time at which the process started.",
                 ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
         try {
             String[] pages = Files.readString(MEMORY).split(" ", 3);
             text.gauge(
                     "process_virtual_memory_bytes",
-                    "Virtual memory size in bytes.",
+                    "Virtual memory of the whole process.",
                     Long.parseLong(pages[0]) * PAGE_BYTES);
             text.gauge(
                     "process_resident_memory_bytes",
-                    "Resident memory size in bytes.",
+                    "Resident memory of the whole process.",
                     Long.parseLong(pages[1]) * PAGE_BYTES);
         } catch (IOException | NumberFormatException e) {
             // Not Linux: omit these two.

@@ -91,6 +91,7 @@ public final class ClientListener implements AutoCloseable {
      * @throws UncheckedIOException if an address cannot be bound
      */
     public synchronized void start(List<ServerServiceDefinition> services, @Nullable HandlerRegistry others) {
+        services.forEach(callMetrics::declare);
         NettyServerBuilder builder = builder().addServices(services);
         if (others != null) {
             builder.fallbackHandlerRegistry(others);

@@ -45,10 +45,10 @@ public final class LazyStartProxy implements AutoCloseable {
                 throw e;
             }
             var port = new LazyStartProxy(listener, timeout, server);
-            Thread.ofVirtual().name("etcd-door").start(port::accept);
+            Thread.ofVirtual().name("lazy-listener").start(port::accept);
             return port;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot serve the etcd API on " + address, e);
+            throw new UncheckedIOException("cannot listen on " + address, e);
         }
     }
 
@@ -61,10 +61,10 @@ public final class LazyStartProxy implements AutoCloseable {
             while (!listener.isClosed()) {
                 try {
                     Socket client = listener.accept();
-                    Thread.ofVirtual().name("etcd-client").start(() -> connect(client));
+                    Thread.ofVirtual().name("lazy-listener-in").start(() -> connect(client));
                 } catch (IOException e) {
                     if (!listener.isClosed()) {
-                        log.atWarn().setCause(e).log("failed to accept an etcd API connection");
+                        log.atWarn().setCause(e).log("failed to accept a connection");
                         Thread.sleep(PAUSE); // for example out of file descriptors, which may be temporary
                     }
                 }
@@ -89,11 +89,11 @@ public final class LazyStartProxy implements AutoCloseable {
             behind.setTcpNoDelay(true);
             behind.connect(server.get());
             behind.getOutputStream().write(first);
-            Thread back = Thread.ofVirtual().name("etcd-client-back").start(() -> pass(behind, client));
+            Thread back = Thread.ofVirtual().name("lazy-listener-out").start(() -> pass(behind, client));
             pass(client, behind);
             back.join();
         } catch (IOException | RuntimeException e) {
-            log.atDebug().setCause(e).log("failed to forward an etcd API connection");
+            log.atDebug().setCause(e).log("failed to forward a connection");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -125,7 +125,7 @@ public final class LazyStartProxy implements AutoCloseable {
         try {
             listener.close();
         } catch (IOException e) {
-            log.atDebug().setCause(e).log("failed to close the etcd API listener");
+            log.atDebug().setCause(e).log("failed to close a listener");
         }
         open.forEach(LazyStartProxy::closeQuietly);
     }

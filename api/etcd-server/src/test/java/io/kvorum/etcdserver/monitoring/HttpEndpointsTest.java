@@ -233,6 +233,9 @@ class HttpEndpointsTest {
                                 + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} ",
                         "grpc_server_handling_seconds_bucket{grpc_method=\"Range\",grpc_service=\"etcdserverpb.KV\","
                                 + "grpc_type=\"unary\",le=\"+Inf\"} ",
+                        "grpc_server_started_total{grpc_method=\"Observe\",grpc_service=\"v3electionpb.Election\","
+                                + "grpc_type=\"server_stream\"} 0\n",
+                        "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\",le=\"0.025\"} ",
                         "process_resident_memory_bytes ",
                         "process_start_time_seconds ");
         assertThat(metrics.lines().filter(line -> !line.startsWith("#")))
