@@ -224,7 +224,8 @@ public final class Agent implements AutoCloseable {
                 settings.hasCloudController(),
                 FailoverProfile.of(settings.isEdgeFailOver()),
                 KubeletStartup.listener(
-                        config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())));
+                        config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())),
+                new KubeletStartup.Keys(credentials.kubelet(), credentials.kubeletServing()));
     }
 
     private void logProgress(String what) {

@@ -32,19 +32,28 @@ public final class CriClient implements AutoCloseable {
     private final EventsGrpc.EventsBlockingStub events;
     private final ImageRecords records;
     private final ImageViews views;
-    private final CallCounts calls = new CallCounts();
+    private final CallListener listener;
 
     public CriClient(Path socket) {
-        this(new RuntimeChannel(socket));
+        this(socket, CallListener.NONE);
     }
 
-    private CriClient(RuntimeChannel socket) {
-        this(socket, socket::close);
+    public CriClient(Path socket, CallListener listener) {
+        this(new RuntimeChannel(socket), listener);
+    }
+
+    private CriClient(RuntimeChannel socket, CallListener listener) {
+        this(socket, socket::close, listener);
     }
 
     /** Uses an existing channel, which {@code closing} closes. */
     public CriClient(Channel channel, Runnable closing) {
+        this(channel, closing, CallListener.NONE);
+    }
+
+    private CriClient(Channel channel, Runnable closing, CallListener listener) {
         this.closing = closing;
+        this.listener = listener;
         runtime = RuntimeServiceGrpc.newBlockingStub(channel);
         images = ImageServiceGrpc.newBlockingStub(channel);
         records = new ImageRecords(channel);
@@ -66,10 +75,6 @@ public final class CriClient implements AutoCloseable {
 
     public ImageViews views() {
         return views;
-    }
-
-    public CallCounts calls() {
-        return calls;
     }
 
     public VersionResponse version() {
@@ -403,12 +408,13 @@ public final class CriClient implements AutoCloseable {
     }
 
     private <T> T call(String name, Supplier<T> act) {
+        long startNanos = System.nanoTime();
         try {
             T answer = act.get();
-            calls.add(name, false);
+            listener.called(name, Duration.ofNanos(System.nanoTime() - startNanos), false);
             return answer;
         } catch (StatusRuntimeException failure) {
-            calls.add(name, true);
+            listener.called(name, Duration.ofNanos(System.nanoTime() - startNanos), true);
             throw new CriException(name, failure);
         }
     }

@@ -14,6 +14,7 @@ import io.kvorum.kubelet.eviction.PressureGauge;
 import io.kvorum.kubelet.image.ImageGarbageCollector;
 import io.kvorum.kubelet.image.RuntimeImages;
 import io.kvorum.kubelet.manifest.StaticPods;
+import io.kvorum.kubelet.meter.Counters;
 import io.kvorum.kubelet.server.LogRotation;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -58,7 +59,7 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /** @param pods this node's pods from the API server, which must already have been listed */
-    void start(Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder) {
+    void start(Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder, Counters evictions) {
         KubeletConfig.Limits limits = config.limits();
         ImageLists lists = new ImageLists(
                 config.paths().images(),
@@ -69,7 +70,7 @@ final class Housekeeping implements AutoCloseable {
         RuntimeImages images =
                 new RuntimeImages(runtime.cri(), config.paths().containerdRoot(), () -> kept(lists), pods);
         ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
-        NodePressureEviction relief = relief(pods, evictor, recorder, cleaner);
+        NodePressureEviction relief = relief(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_LOOK, () -> tellTroubles(pods.get(), recorder));
         repeat("image-archives", LOOK, () -> runtime.archives().importNew());
         repeat("log-rotation", LOOK, rotation::rotate);
@@ -91,7 +92,11 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private NodePressureEviction relief(
-            Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder, ImageGarbageCollector cleaner) {
+            Supplier<List<Pod>> pods,
+            PodEvictor evictor,
+            EventRecorder recorder,
+            ImageGarbageCollector cleaner,
+            Counters evictions) {
         String name = config.identity().name();
         ObjectReference node = new ObjectReferenceBuilder()
                 .withKind("Node")
@@ -108,7 +113,8 @@ final class Housekeeping implements AutoCloseable {
                                 .toList(),
                         new PodUsageMeter(runtime.cri(), config.paths()),
                         evictor,
-                        (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message)));
+                        (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message),
+                        evictions));
     }
 
     /** The images that must stay available even if no pod currently uses them. */

@@ -47,12 +47,16 @@ import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.linux.LinuxMounts;
 import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.manifest.StaticPods;
+import io.kvorum.kubelet.meter.KubeletMeters;
+import io.kvorum.kubelet.meter.ProxyMeters;
 import io.kvorum.kubelet.node.NodeHealthCheck;
 import io.kvorum.kubelet.node.NodeStatusReporter;
 import io.kvorum.kubelet.pod.PodWorkerContext;
 import io.kvorum.kubelet.pod.PodWorkers;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.server.KubeletEndpoint;
+import io.kvorum.kubelet.server.metrics.ComponentMetrics;
+import io.kvorum.kubelet.server.metrics.ProxyMetricsListener;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.model.ShutdownStack;
@@ -123,6 +127,7 @@ public final class Kubelet implements AutoCloseable {
     private final DraDrivers deviceDrivers = new DraDrivers();
     private final CsiVolumeStatistics statistics;
     private final DeviceManager devices;
+    private final KubeletMeters meters;
     private volatile Supplier<List<Pod>> knownPods = List::of;
     private volatile Supplier<List<Node>> knownNodes = List::of;
     private volatile Supplier<Optional<Node>> ownNode = Optional::empty;
@@ -148,6 +153,7 @@ public final class Kubelet implements AutoCloseable {
         this.proxyClient = proxyClient;
         this.runtime = runtime;
         this.clock = clock;
+        this.meters = KubeletMeters.create(runtime.callMeters());
         this.statistics = new CsiVolumeStatistics(config.paths(), drivers);
         this.devices = new DeviceManager(
                 config.paths().devicePlugins(), () -> runtime.cri().listContainers(Map.of()));
@@ -292,7 +298,7 @@ public final class Kubelet implements AutoCloseable {
                 config.images().pullDeadline(),
                 clock);
         var sources = new PodVolumes.Sources(
-                ofDrivers, new RuntimeImageVolumes(runtime.cri(), pulls, mounts, VOLUME_TIMEOUT));
+                ofDrivers, new RuntimeImageVolumes(runtime.cri(), pulls, mounts, VOLUME_TIMEOUT), meters.volumes());
         PodVolumes volumes = new PodVolumes(config.paths(), objects, sources, mounts, clock);
         claimDirectories = volumes.claimDirectories()::all;
         PodWorkerContext environment = new PodWorkerContext(
@@ -307,6 +313,7 @@ public final class Kubelet implements AutoCloseable {
                 podCgroups(),
                 new ApiPodEvents(events),
                 probeResults,
+                meters,
                 new PodWorkerContext.Machine(
                         hostName,
                         machine.processors() * 1000L,
@@ -324,7 +331,8 @@ public final class Kubelet implements AutoCloseable {
 
     private PodCgroups podCgroups() {
         IsolationSettings settings = config.limits().isolation();
-        CgroupManager manager = new CgroupManager(runtime.cgroupDriver(), new Cgroups(), new SystemdSlices());
+        CgroupManager manager = new CgroupManager(
+                runtime.cgroupDriver(), new Cgroups(), new SystemdSlices(), meters.cgroupOperations());
         ReservedResources reserved =
                 settings.enforcesAllocatable() ? config.limits().reserved() : ReservedResources.NOTHING;
         QosCgroups classes = started(new QosCgroups(manager, reserved, NodeCapacity::read));
@@ -380,7 +388,9 @@ public final class Kubelet implements AutoCloseable {
             ObjectApi api, Informers informers, Informers proxyInformers, LocalPods local, Housekeeping housekeeping)
             throws InterruptedException {
         PodWorkers workers = local.workers();
-        ServiceProxy proxy = started(new ServiceProxy(proxyInformers, proxyConfig(), local.events()));
+        ProxyMeters proxyMeters = new ProxyMeters(clock);
+        ServiceProxy proxy =
+                started(new ServiceProxy(proxyInformers, proxyConfig(), local.events(), proxyMeters, clock));
         ClusterDns dns = started(new ClusterDns(proxyInformers, proxyClient, dnsConfig(), clock, new SecureRandom()));
         Optional<NodeOverlay> overlay = overlayConfig().map(each -> new NodeOverlay(proxyInformers, api, each));
         overlay.ifPresent(this::started);
@@ -412,11 +422,22 @@ public final class Kubelet implements AutoCloseable {
         staticPodsKnown.await();
         workers.allKnown();
         started(new EphemeralStorageEviction(
-                        config.paths(), () -> knownPods.get(), workers::layerBytes, workers::evict))
+                        config.paths(), () -> knownPods.get(), workers::layerBytes, workers::evict, meters.evictions()))
                 .start();
-        housekeeping.start(() -> knownPods.get(), workers::evict, local.events());
+        housekeeping.start(() -> knownPods.get(), workers::evict, local.events(), meters.evictions());
         runningPods.countDown();
         LOG.atInfo().addKeyValue("node", config.identity().name()).log("the kubelet is running pods");
+        serveProxyMetrics(proxyMeters);
+    }
+
+    /** Leaves the port free for another proxy if the built-in one is disabled. */
+    private void serveProxyMetrics(ProxyMeters proxyMeters) {
+        Optional<InetSocketAddress> address = config.monitoring().proxyAddress();
+        if (address.isPresent() && config.network().leadsServices() && closing.getCount() > 0) {
+            var component = new ComponentMetrics(config.identity().productVersion(), proxyClient);
+            started(new ProxyMetricsListener(address.get(), proxyMeters, component))
+                    .start();
+        }
     }
 
     /** If false, the administrator installs a CNI plugin, and containerd uses other directories. */
@@ -497,7 +518,8 @@ public final class Kubelet implements AutoCloseable {
                         () -> claimDirectories.get(),
                         statistics,
                         () -> answeringNodes.get(),
-                        runtime.cgroupDriver()),
+                        runtime.cgroupDriver(),
+                        meters),
                 client,
                 clock);
         HttpsServer https = started(new HttpsServer(

@@ -24,6 +24,7 @@ import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.linux.OomScore;
 import io.kvorum.kubelet.linux.SystemdSlices;
+import io.kvorum.kubelet.meter.RuntimeCallMeters;
 import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.network.Command;
@@ -56,6 +57,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final Plan plan;
     private final CgroupDriver cgroupDriver;
     private final Containerd containerd;
+    private final RuntimeCallMeters callMeters = new RuntimeCallMeters();
     private final CriClient cri;
     private final ImageArchives archives;
     private final ImageSync imageSync;
@@ -98,7 +100,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.plan = plan;
         this.cgroupDriver = host.cgroupDriver();
         this.containerd = new Containerd(settings, plan.programs());
-        this.cri = new CriClient(plan.paths().containerdSocket());
+        this.cri = new CriClient(plan.paths().containerdSocket(), callMeters);
         this.archives = new ImageArchives(settings, plan.imagesOnDemand());
         Path root = plan.paths().containerdRoot();
         Command sync = Command.of(SYNC_DEADLINE, "sync", "-f", root.toString());
@@ -274,6 +276,10 @@ public final class NodeRuntime implements AutoCloseable {
 
     CriClient cri() {
         return cri;
+    }
+
+    RuntimeCallMeters callMeters() {
+        return callMeters;
     }
 
     RegistryHosts registries() {

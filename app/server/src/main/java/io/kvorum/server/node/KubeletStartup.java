@@ -17,6 +17,7 @@ import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
@@ -97,7 +98,11 @@ public final class KubeletStartup {
             KubeletConfig.Network network,
             boolean hasCloudController,
             FailoverProfile failOver,
-            KubeletConfig.Listener listener) {}
+            KubeletConfig.Listener listener,
+            Keys keys) {}
+
+    /** The kubelet's client and serving identities. */
+    public record Keys(ReloadableKeyManager client, ReloadableKeyManager serving) {}
 
     /** Starts a server's kubelet. */
     public static Kubelet start(
@@ -108,6 +113,9 @@ public final class KubeletStartup {
             InstantSource clock)
             throws InterruptedException {
         ClusterNetwork network = config.network();
+        var keys = new Keys(
+                certificates.live(certificates.kubelet(config.node().name(), config.agentDirectory())),
+                servingKeys(config, certificates));
         return start(
                 new NodeSetup(
                         config.dataDir(),
@@ -124,7 +132,8 @@ public final class KubeletStartup {
                                         config.cluster().leadsServices()),
                         config.cluster().hasCloudController(),
                         config.failOver(),
-                        listener(config, certificates)),
+                        listener(config.node(), keys.serving(), Trust.in(certificates.clientAuthorities())),
+                        keys),
                 clients,
                 runtime,
                 clock);
@@ -168,7 +177,16 @@ public final class KubeletStartup {
                 setup.network(),
                 new KubeletConfig.Images(node.pauseImage(), PULL_LIMIT),
                 KubeletConfig.Limits.of(arguments, setup.failOver().leaseRenewal()),
-                setup.listener());
+                setup.listener(),
+                new KubeletConfig.Monitoring(
+                        ProxyMetricsAddress.of(node.proxyArguments()),
+                        () -> state(setup.keys().client()),
+                        () -> state(setup.keys().serving())));
+    }
+
+    private static KubeletConfig.CertificateState state(ReloadableKeyManager keys) {
+        return new KubeletConfig.CertificateState(
+                keys.identity().certificate().getNotAfter().toInstant());
     }
 
     private static String providerId(NodeSetup setup, KubeletSettings arguments) {
@@ -223,10 +241,13 @@ public final class KubeletStartup {
     }
 
     public static KubeletConfig.Listener listener(ServerConfig config, ServerCertificates certificates) {
+        return listener(config.node(), servingKeys(config, certificates), Trust.in(certificates.clientAuthorities()));
+    }
+
+    private static ReloadableKeyManager servingKeys(ServerConfig config, ServerCertificates certificates) {
         NodeSettings node = config.node();
-        var keys = certificates.live(
+        return certificates.live(
                 certificates.kubeletServing(node.name(), List.of(node.address()), config.agentDirectory()));
-        return listener(node, keys, Trust.in(certificates.clientAuthorities()));
     }
 
     private static SortedMap<String, String> labels(List<String> given) {

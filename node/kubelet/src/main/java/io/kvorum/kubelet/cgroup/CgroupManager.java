@@ -4,6 +4,7 @@ import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.CgroupValues;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.SystemdSlices;
+import io.kvorum.kubelet.meter.Histograms;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -12,13 +13,15 @@ public final class CgroupManager {
     private final CgroupDriver driver;
     private final Cgroups files;
     private final SystemdSlices slices;
+    private final Histograms durations;
     /** One entry for each existing cgroup, so that unchanged values cost no call to systemd. */
     private final Map<String, CgroupValues> knownToSystemd = new ConcurrentHashMap<>();
 
-    public CgroupManager(CgroupDriver driver, Cgroups files, SystemdSlices slices) {
+    public CgroupManager(CgroupDriver driver, Cgroups files, SystemdSlices slices, Histograms durations) {
         this.driver = driver;
         this.files = files;
         this.slices = slices;
+        this.durations = durations;
     }
 
     CgroupDriver driver() {
@@ -36,20 +39,31 @@ public final class CgroupManager {
      */
     void apply(String name, CgroupValues values) {
         String path = driver.path(name);
-        if (driver == CgroupDriver.SYSTEMD && !(values.equals(knownToSystemd.get(name)) && files.exists(path))) {
-            slices.apply(path, values);
-            knownToSystemd.put(name, values);
+        long startNanos = System.nanoTime();
+        boolean exists = files.exists(path);
+        try {
+            if (driver == CgroupDriver.SYSTEMD && !(values.equals(knownToSystemd.get(name)) && exists)) {
+                slices.apply(path, values);
+                knownToSystemd.put(name, values);
+            }
+            files.create(path, values);
+        } finally {
+            durations.observeSince(startNanos, exists ? "update" : "create");
         }
-        files.create(path, values);
     }
 
     /** A process in the cgroup may keep it; the next call tries again. */
     void remove(String name) {
         String path = driver.path(name);
         knownToSystemd.remove(name);
-        if (driver == CgroupDriver.SYSTEMD && files.exists(path)) {
-            slices.stop(path);
+        long startNanos = System.nanoTime();
+        try {
+            if (driver == CgroupDriver.SYSTEMD && files.exists(path)) {
+                slices.stop(path);
+            }
+            files.remove(path);
+        } finally {
+            durations.observeSince(startNanos, "destroy");
         }
-        files.remove(path);
     }
 }

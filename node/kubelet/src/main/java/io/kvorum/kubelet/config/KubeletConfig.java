@@ -3,7 +3,9 @@ package io.kvorum.kubelet.config;
 import io.kvorum.kubelet.image.ImageGcPolicy;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.overlay.OverlayConfig;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -12,12 +14,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /** The kubelet's parsed configuration. Immutable. */
 public record KubeletConfig(
-        Identity identity, NodePaths paths, Network network, Images images, Limits limits, Listener listener) {
+        Identity identity,
+        NodePaths paths,
+        Network network,
+        Images images,
+        Limits limits,
+        Listener listener,
+        Monitoring monitoring) {
 
     /**
      * Identity of this node.
@@ -190,6 +199,21 @@ public record KubeletConfig(
             return get(KubeletOptions.CONTAINER_LOG_MAX_FILES);
         }
     }
+
+    /**
+     * The settings and sources of metrics that come from outside the kubelet.
+     *
+     * @param proxyAddress the address of the service proxy's metrics endpoint; empty for none
+     * @param client the current state of the kubelet's client certificate
+     * @param serving the current state of its serving certificate
+     */
+    public record Monitoring(
+            Optional<InetSocketAddress> proxyAddress,
+            Supplier<CertificateState> client,
+            Supplier<CertificateState> serving) {}
+
+    /** The state of a certificate that is renewed while the node runs. */
+    public record CertificateState(Instant expiry) {}
 
     /** The kubelet's HTTPS listener, which accepts only client certificates that {@code callers} trusts. */
     public record Listener(

@@ -2,6 +2,7 @@ package io.kvorum.kubelet.eviction;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.meter.Counters;
 import io.kvorum.network.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ public final class EphemeralStorageEviction implements AutoCloseable {
     private final Supplier<List<Pod>> pods;
     private final Supplier<Map<String, Map<String, Long>>> layerBytes;
     private final PodEvictor evictor;
+    private final Counters evictions;
     private final CountDownLatch closing = new CountDownLatch(1);
 
     /**
@@ -40,11 +42,18 @@ public final class EphemeralStorageEviction implements AutoCloseable {
             NodePaths paths,
             Supplier<List<Pod>> pods,
             Supplier<Map<String, Map<String, Long>>> layerBytes,
-            PodEvictor evictor) {
+            PodEvictor evictor,
+            Counters evictions) {
         this.storage = new EphemeralStorageLimits(paths, EphemeralStorageEviction::usedBytes);
         this.pods = pods;
         this.layerBytes = layerBytes;
         this.evictor = evictor;
+        this.evictions = evictions;
+        List.of(
+                        EphemeralStorageLimits.EMPTY_DIR_SIGNAL,
+                        EphemeralStorageLimits.CONTAINER_SIGNAL,
+                        EphemeralStorageLimits.POD_SIGNAL)
+                .forEach(evictions::declare);
     }
 
     public void start() {
@@ -81,10 +90,16 @@ public final class EphemeralStorageEviction implements AutoCloseable {
             Map<String, Map<String, Long>> layers = layerBytes.get();
             for (Pod pod : limited) {
                 storage.excess(pod, layers.getOrDefault(pod.getMetadata().getUid(), Map.of()))
-                        .ifPresent(why -> evictor.evict(pod, AT_ONCE, why));
+                        .ifPresent(excess -> evict(pod, excess));
             }
         } catch (RuntimeException failure) {
             LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to measure the local storage of pods");
+        }
+    }
+
+    private void evict(Pod pod, EphemeralStorageLimits.Excess excess) {
+        if (evictor.evict(pod, AT_ONCE, excess.message())) {
+            evictions.increment(excess.signal());
         }
     }
 

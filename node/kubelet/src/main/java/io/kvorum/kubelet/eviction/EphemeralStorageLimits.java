@@ -20,11 +20,18 @@ import java.util.function.ToLongFunction;
  * Thread-safe.
  */
 final class EphemeralStorageLimits {
+    static final String EMPTY_DIR_SIGNAL = "emptydirfs.limit";
+    static final String CONTAINER_SIGNAL = "ephemeralcontainerfs.limit";
+    static final String POD_SIGNAL = "ephemeralpodfs.limit";
+
     private static final String RESOURCE = "ephemeral-storage";
     private static final List<String> UNITS = List.of("", "Ki", "Mi", "Gi", "Ti", "Pi");
 
     private final NodePaths paths;
     private final ToLongFunction<Path> usedBytes;
+
+    /** An exceeded limit, with upstream's signal and eviction message. */
+    record Excess(String signal, String message) {}
 
     /** @param usedBytes measures a directory recursively; 0 if it does not exist */
     EphemeralStorageLimits(NodePaths paths, ToLongFunction<Path> usedBytes) {
@@ -37,11 +44,11 @@ final class EphemeralStorageLimits {
     }
 
     /**
-     * Upstream's eviction message if the pod exceeds a limit; otherwise empty.
+     * Returns the first limit that the pod exceeds, if any.
      *
      * @param layerBytes the size of each container's writable layer
      */
-    Optional<String> excess(Pod pod, Map<String, Long> layerBytes) {
+    Optional<Excess> excess(Pod pod, Map<String, Long> layerBytes) {
         long podLimit = limitOf(pod);
         long total = 0;
         for (Volume volume : pod.getSpec().getVolumes()) {
@@ -49,8 +56,12 @@ final class EphemeralStorageLimits {
             if (isOnDisk(volume) && (limit > 0 || podLimit > 0)) {
                 long used = usedBytes.applyAsLong(PodVolumes.place(paths, pod, volume));
                 if (limit > 0 && used > limit) {
-                    return Optional.of("Usage of EmptyDir volume \"%s\" exceeds the limit \"%s\". "
-                            .formatted(volume.getName(), volume.getEmptyDir().getSizeLimit()));
+                    return Optional.of(new Excess(
+                            EMPTY_DIR_SIGNAL,
+                            "Usage of EmptyDir volume \"%s\" exceeds the limit \"%s\". "
+                                    .formatted(
+                                            volume.getName(),
+                                            volume.getEmptyDir().getSizeLimit())));
                 }
                 total += used;
             }
@@ -58,23 +69,27 @@ final class EphemeralStorageLimits {
         return podLimit > 0 ? excessOfContainers(pod, layerBytes, podLimit, total) : Optional.empty();
     }
 
-    private Optional<String> excessOfContainers(Pod pod, Map<String, Long> layerBytes, long podLimit, long volumes) {
+    private Optional<Excess> excessOfContainers(Pod pod, Map<String, Long> layerBytes, long podLimit, long volumes) {
         Path logs = paths.podLogs().resolve(PodRef.of(pod).fullName());
         long total = volumes;
-        Optional<String> excess = Optional.empty();
+        Optional<Excess> excess = Optional.empty();
         for (Container container : pod.getSpec().getContainers()) {
             long used = layerBytes.getOrDefault(container.getName(), 0L)
                     + usedBytes.applyAsLong(logs.resolve(container.getName()));
             long limit = limitOf(container);
             if (limit > 0 && used > limit && excess.isEmpty()) {
-                excess = Optional.of("Container %s exceeded its local ephemeral storage limit \"%s\". "
-                        .formatted(container.getName(), text(limit)));
+                excess = Optional.of(new Excess(
+                        CONTAINER_SIGNAL,
+                        "Container %s exceeded its local ephemeral storage limit \"%s\". "
+                                .formatted(container.getName(), text(limit))));
             }
             total += used;
         }
         return total > podLimit
-                ? Optional.of("Pod ephemeral local storage usage exceeds the total limit of containers %s. "
-                        .formatted(text(podLimit)))
+                ? Optional.of(new Excess(
+                        POD_SIGNAL,
+                        "Pod ephemeral local storage usage exceeds the total limit of containers %s. "
+                                .formatted(text(podLimit))))
                 : excess;
     }
 

@@ -4,8 +4,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.config.EvictionSettings;
 import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.eviction.Pressure.Shortage;
+import io.kvorum.kubelet.meter.Counters;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ public final class NodePressureEviction {
      * @param pods this node's pods from the API server, without mirror pods
      * @param usage measures the pods' usage of a resource
      * @param news records node events by reason and message
+     * @param evictions counts evicted pods by signal
      */
     public record Parts(
             Supplier<Pressure> pressure,
@@ -45,7 +48,8 @@ public final class NodePressureEviction {
             Supplier<List<Pod>> pods,
             Usage usage,
             PodEvictor evictor,
-            News news) {}
+            News news,
+            Counters evictions) {}
 
     /** Measures the pods' usage of a resource. */
     @FunctionalInterface
@@ -62,6 +66,8 @@ public final class NodePressureEviction {
     public NodePressureEviction(EvictionSettings settings, Parts parts) {
         this.settings = settings;
         this.parts = parts;
+        Arrays.stream(EvictionSignal.values())
+                .forEach(signal -> parts.evictions().declare(signal.text()));
     }
 
     /** Runs one eviction step. Call it periodically. */
@@ -120,6 +126,7 @@ public final class NodePressureEviction {
             Pod pod = usage.pod();
             String message = message(shortage, usage);
             if (parts.evictor().evict(pod, grace(shortage, pod), message)) {
+                parts.evictions().increment(shortage.signal().text());
                 leaving = Optional.of(new Leaving(pod.getMetadata().getUid(), now.plus(LONGEST_END)));
                 LOG.atWarn()
                         .addKeyValue(

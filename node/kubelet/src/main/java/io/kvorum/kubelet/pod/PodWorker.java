@@ -68,6 +68,7 @@ final class PodWorker {
     private final PodHooks hooks;
     private final PodImages images;
     private final BackoffEvents backoffs;
+    private final PodTimer timer;
     /** When it is full, senders block for at most 5 s; the periodic relist repairs dropped updates. */
     private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
 
@@ -103,6 +104,7 @@ final class PodWorker {
         this.resize = new PodResize(node.allocations(), environment.events(), desired);
         this.resizeActs = new ResizeActions(environment);
         this.backoffs = new BackoffEvents(environment.events());
+        this.timer = new PodTimer(environment.meters());
         Checks checks = new Checks(environment.cri());
         this.probes = new PodProbes(ref, environment, checks, this::send);
         this.images = new PodImages(environment, this::note, this::send);
@@ -172,7 +174,7 @@ final class PodWorker {
         while (!stopped) {
             Optional<Instant> wakeAt = Optional.empty();
             try {
-                wakeAt = step();
+                wakeAt = timedStep();
                 if (isOver()) {
                     publisher.forget(ref.uid());
                     resize.release();
@@ -223,6 +225,16 @@ final class PodWorker {
     private void applyNews(@Nullable News first) {
         for (News news = first; news != null; news = inbox.poll()) {
             note(news.container(), news.change());
+        }
+    }
+
+    private Optional<Instant> timedStep() {
+        Pod pod = desired;
+        long startNanos = System.nanoTime();
+        try {
+            return step();
+        } finally {
+            timer.synced(pod, startNanos);
         }
     }
 
@@ -303,6 +315,7 @@ final class PodWorker {
                 acts.releaseClaims(situation.pod());
             }
             publisher.publish(situation.pod(), status);
+            timer.reported(status);
             backoffs.tell(situation.pod(), status);
         }
     }

@@ -10,6 +10,7 @@ import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.devices.DeviceManager;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.linux.SecurityModules;
+import io.kvorum.kubelet.meter.KubeletMeters;
 import io.kvorum.kubelet.pod.state.PodEvents;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.volume.PodVolumes;
@@ -35,6 +36,7 @@ public record PodWorkerContext(
         PodCgroups cgroups,
         PodEvents events,
         ProbeResults probeResults,
+        KubeletMeters meters,
         Machine machine,
         Supplier<Optional<Node>> cachedNode,
         InstantSource clock) {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -221,9 +222,13 @@ public final class PodWorkers implements AutoCloseable {
     private void relist() {
         SortedMap<PodRef, String> before = new TreeMap<>(java.util.Comparator.comparing(PodRef::uid));
         int count = 0;
+        OptionalLong previousStart = OptionalLong.empty();
         do {
+            long startNanos = System.nanoTime();
+            previousStart.ifPresent(environment.meters().relistIntervals()::observeSince);
+            previousStart = OptionalLong.of(startNanos);
             try {
-                SortedMap<PodRef, String> now = runtime.census();
+                SortedMap<PodRef, String> now = timedCensus();
                 compare(before, now);
                 before = now;
                 if (complete && count++ % RELISTS_PER_CLEANING == 0) {
@@ -233,6 +238,15 @@ public final class PodWorkers implements AutoCloseable {
                 LOG.atDebug().addKeyValue("why", down.getMessage()).log("failed to list the runtime's pods");
             }
         } while (!pause(RELIST));
+    }
+
+    private SortedMap<PodRef, String> timedCensus() {
+        long startNanos = System.nanoTime();
+        try {
+            return runtime.census();
+        } finally {
+            environment.meters().relists().observeSince(startNanos);
+        }
     }
 
     private void compare(SortedMap<PodRef, String> before, SortedMap<PodRef, String> now) {

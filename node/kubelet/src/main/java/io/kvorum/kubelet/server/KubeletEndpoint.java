@@ -19,9 +19,12 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.HostInfo;
+import io.kvorum.kubelet.meter.KubeletMeters;
 import io.kvorum.kubelet.probe.ProbeResults;
+import io.kvorum.kubelet.server.metrics.ComponentMetrics;
 import io.kvorum.kubelet.server.metrics.ContainerMetrics;
 import io.kvorum.kubelet.server.metrics.KubeletMetrics;
+import io.kvorum.kubelet.server.metrics.OperationMetrics;
 import io.kvorum.kubelet.server.metrics.ResourceMetrics;
 import io.kvorum.kubelet.server.metrics.StatsSummary;
 import io.kvorum.kubelet.server.metrics.VolumeMetrics;
@@ -51,6 +54,8 @@ public final class KubeletEndpoint implements Endpoint {
     private final StatsSummary summary;
     private final ContainerMetrics containerMetrics;
     private final KubeletMetrics agentMetrics;
+    private final OperationMetrics operationMetrics;
+    private final ComponentMetrics componentMetrics;
     private final NodeLogs nodeLogs = new NodeLogs(Path.of("/var/log"));
     private final StreamProxy streams = new StreamProxy();
     private final BlockingFileOperations volumeFiles = new BlockingFileOperations(8, Duration.ofSeconds(10));
@@ -75,7 +80,8 @@ public final class KubeletEndpoint implements Endpoint {
             Supplier<SortedMap<ObjectKey, Path>> claimDirectories,
             CsiVolumeStatistics drivers,
             Supplier<SortedMap<String, Boolean>> answeringNodes,
-            CgroupDriver cgroupDriver) {}
+            CgroupDriver cgroupDriver,
+            KubeletMeters meters) {}
 
     /** @param client authenticates as the node; used to review callers */
     public KubeletEndpoint(
@@ -88,6 +94,8 @@ public final class KubeletEndpoint implements Endpoint {
         this.summary = new StatsSummary(cri, facts.pods(), volumes, config, facts.cgroupDriver());
         this.containerMetrics = new ContainerMetrics(cri, facts.pods(), facts.cgroupDriver());
         this.agentMetrics = new KubeletMetrics(cri, config.identity(), facts.probes(), volumes, facts.answeringNodes());
+        this.operationMetrics = new OperationMetrics(facts.meters(), config.monitoring(), clock);
+        this.componentMetrics = new ComponentMetrics(config.identity().productVersion(), client);
         this.cgroupDriver = facts.cgroupDriver();
         this.pods = facts.pods();
         this.client = client;
@@ -144,7 +152,7 @@ public final class KubeletEndpoint implements Endpoint {
 
     private void metrics(Exchange exchange, List<String> path) throws IOException {
         Optional<String> text = switch (String.join("/", path.subList(1, path.size()))) {
-            case "" -> Optional.of(agentMetrics.text());
+            case "" -> Optional.of(agentMetrics.text(operationMetrics, componentMetrics));
             case "probes" -> Optional.of(agentMetrics.probes());
             case "resource" -> Optional.of(metrics.text());
             case "cadvisor" -> Optional.of(containerMetrics.text());

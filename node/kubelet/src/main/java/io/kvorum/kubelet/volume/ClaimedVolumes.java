@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Sets up the persistent volumes of claims: local, network and CSI volumes. Thread-safe. */
 final class ClaimedVolumes {
@@ -44,11 +45,16 @@ final class ClaimedVolumes {
         this.ofDrivers = ofDrivers;
     }
 
-    /** Returns the path of a claim's volume, with the pod's fsGroup applied according to its policy. */
-    Path setUp(Pod pod, ClaimUse use) throws IOException {
+    /**
+     * Returns the path of a claim's volume, with the pod's fsGroup applied according to its policy.
+     *
+     * @param bound receives the claim's persistent volume before it is mounted
+     */
+    Path setUp(Pod pod, ClaimUse use, Consumer<PersistentVolume> bound) throws IOException {
         String claimName = use.claim();
         ClaimedVolume claimed = claimed(pod, claimName);
         PersistentVolume volume = claimed.volume();
+        bound.accept(volume);
         if (claimed.claim().getMetadata().getDeletionTimestamp() != null) {
             throw new SetupFailed(REASON, "persistentvolumeclaim \"" + claimName + "\" is being deleted");
         }
@@ -166,9 +172,10 @@ final class ClaimedVolumes {
     }
 
     /** The path of a volume that was set up earlier. */
-    Path find(Pod pod, ClaimUse use) throws IOException {
+    Path find(Pod pod, ClaimUse use, Consumer<PersistentVolume> bound) throws IOException {
         ClaimedVolume claimed = claimed(pod, use.claim());
         PersistentVolume volume = claimed.volume();
+        bound.accept(volume);
         if (volume.getSpec().getCsi() != null) {
             return ofDrivers.refresh(pod, claimed, use.readOnly());
         }

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -19,6 +20,7 @@ import io.kvorum.kubelet.iscsi.IscsiDisk;
 import io.kvorum.kubelet.linux.MountFailed;
 import io.kvorum.kubelet.linux.Mounts;
 import io.kvorum.kubelet.linux.Tmpfs;
+import io.kvorum.kubelet.meter.VolumeMeters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -65,14 +67,15 @@ public final class PodVolumes {
     private final ClaimedVolumes claims;
     private final EmptyDirs empties;
     private final Mounts mounts;
+    private final VolumeMeters meters;
     private final InstantSource clock;
     /** By pod UID; removed with the pod. */
     private final Map<String, SortedMap<String, PreparedVolume>> known = new ConcurrentHashMap<>();
 
     private final ClaimDirectories claimDirectories = new ClaimDirectories();
 
-    /** The providers of CSI and image volumes. */
-    public record Sources(CsiMounter drivers, ImageVolumes images) {}
+    /** The providers of CSI and image volumes, and the meters of all volumes. */
+    public record Sources(CsiMounter drivers, ImageVolumes images, VolumeMeters meters) {}
 
     public PodVolumes(NodePaths paths, ClusterObjects objects, Sources sources, Mounts mounts, InstantSource clock) {
         this.paths = paths;
@@ -85,6 +88,7 @@ public final class PodVolumes {
         this.claims = new ClaimedVolumes(objects, ofDrivers, shares, disks, ofFibreChannel);
         this.empties = new EmptyDirs(mounts);
         this.mounts = mounts;
+        this.meters = sources.meters();
         this.clock = clock;
     }
 
@@ -129,6 +133,7 @@ public final class PodVolumes {
         ProjectionBudget budget = new ProjectionBudget(largeVolumes);
         List<SetupFailed> failures = new ArrayList<>();
         for (Volume volume : needed(fields.pod())) {
+            VolumePlugins.of(volume).ifPresent(plugin -> meters.desire(uid, volume.getName(), plugin));
             if (!failures.isEmpty() && !isLocal(volume)) {
                 continue; // Storage can take minutes to attach.
             }
@@ -156,7 +161,7 @@ public final class PodVolumes {
     private PreparedVolume prepareOrReuse(
             Volume volume, PodFields fields, Stage stage, ProjectionBudget budget, Map<String, PreparedVolume> before) {
         try {
-            return prepareOne(volume, fields, stage, budget);
+            return timedPrepare(volume, fields, stage, budget);
         } catch (SetupFailed failure) {
             throw failed(volume, isLocal(volume) ? REASON : failure.reason(), failure.message());
         } catch (IOException | UncheckedIOException | MountFailed failure) {
@@ -167,6 +172,23 @@ public final class PodVolumes {
                     .orElseThrow(() -> failed(volume, REASON, String.valueOf(unreachable.getMessage())));
         } finally {
             budget.endVolume();
+        }
+    }
+
+    /** As in upstream, an update of a projected volume counts as a mount, but a check of another mounted volume does not. */
+    private PreparedVolume timedPrepare(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget)
+            throws IOException {
+        String uid = fields.pod().getMetadata().getUid();
+        long startNanos = System.nanoTime();
+        boolean isSuccess = false;
+        try {
+            PreparedVolume prepared = prepareOne(volume, fields, stage, budget);
+            isSuccess = true;
+            return prepared;
+        } finally {
+            if (!isSuccess || ProjectedFiles.isProjected(volume) || !meters.isMounted(uid, volume.getName())) {
+                meters.mountEnded(uid, volume.getName(), startNanos, isSuccess);
+            }
         }
     }
 
@@ -218,12 +240,12 @@ public final class PodVolumes {
             boolean readOnly =
                     Boolean.TRUE.equals(volume.getPersistentVolumeClaim().getReadOnly());
             String claim = volume.getPersistentVolumeClaim().getClaimName();
-            return new PreparedVolume(claimed(pod, ClaimUse.of(pod, volume, claim, readOnly), stage), readOnly);
+            return new PreparedVolume(claimed(pod, volume, ClaimUse.of(pod, volume, claim, readOnly), stage), readOnly);
         }
         if (volume.getEphemeral() != null) {
             String claim = pod.getMetadata().getName() + "-" + volume.getName();
             claims.requireMadeFor(pod, claim);
-            return new PreparedVolume(claimed(pod, ClaimUse.of(pod, volume, claim, false), stage), false);
+            return new PreparedVolume(claimed(pod, volume, ClaimUse.of(pod, volume, claim, false), stage), false);
         }
         if (volume.getCsi() != null) {
             Path place = stage == Stage.BEGINS
@@ -270,8 +292,10 @@ public final class PodVolumes {
         return place;
     }
 
-    private Path claimed(Pod pod, ClaimUse use, Stage stage) throws IOException {
-        return stage == Stage.BEGINS ? claims.setUp(pod, use) : claims.find(pod, use);
+    private Path claimed(Pod pod, Volume volume, ClaimUse use, Stage stage) throws IOException {
+        Consumer<PersistentVolume> bound = persistent -> VolumePlugins.of(persistent)
+                .ifPresent(plugin -> meters.desire(pod.getMetadata().getUid(), volume.getName(), plugin));
+        return stage == Stage.BEGINS ? claims.setUp(pod, use, bound) : claims.find(pod, use, bound);
     }
 
     private Path fromApi(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {
@@ -347,6 +371,10 @@ public final class PodVolumes {
     /** Unmounts and deletes all of a pod's volumes. Idempotent. */
     public void tearDown(String podUid) throws IOException {
         letGo(podUid);
+        meters.unmount(podUid, _ -> true, () -> deletePodDirectory(podUid));
+    }
+
+    private void deletePodDirectory(String podUid) throws IOException {
         Path folder = paths.pod(podUid);
         unmountAll(folder);
         for (String volume : names(places(paths, podUid, IMAGE))) {
@@ -360,6 +388,10 @@ public final class PodVolumes {
     /** Releases only the pod's CSI volumes. Idempotent. */
     public void letGo(String podUid) throws IOException {
         claimDirectories.forget(podUid);
+        meters.unmount(podUid, VolumePlugins::isAttachable, () -> releaseAttached(podUid));
+    }
+
+    private void releaseAttached(String podUid) throws IOException {
         // subPaths first, or a driver may find its volume busy.
         unmountAll(paths.pod(podUid).resolve(PARTS));
         ofDrivers.release(podUid);
@@ -375,6 +407,13 @@ public final class PodVolumes {
 
     /** Frees the memory and disk space of a terminated pod's emptyDir and API volumes; safe to repeat. */
     public void deleteContents(String podUid) throws IOException {
+        meters.unmount(
+                podUid,
+                plugin -> !VolumePlugins.isAttachable(plugin) && !VolumePlugins.outlivesContainers(plugin),
+                () -> deleteLocalVolumes(podUid));
+    }
+
+    private void deleteLocalVolumes(String podUid) throws IOException {
         for (String kind : List.of("configmap", "secret", "downward-api", "projected", "empty-dir")) {
             Path directory = places(paths, podUid, kind);
             if (Files.exists(directory)) {

@@ -5,6 +5,8 @@ import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.SystemdSlices;
+import io.kvorum.kubelet.meter.KubeletMeters;
+import io.kvorum.kubelet.meter.RuntimeCallMeters;
 import io.kvorum.network.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +39,11 @@ public final class CgroupFixture {
         this.root = Files.createDirectories(root);
         Files.writeString(root.resolve("cgroup.controllers"), "cpu memory pids hugetlb\n");
         Files.writeString(root.resolve("cgroup.subtree_control"), "cpu memory pids hugetlb\n");
-        this.manager = new CgroupManager(driver, new Cgroups(root), new SystemdSlices(this::call));
+        this.manager = new CgroupManager(
+                driver,
+                new Cgroups(root),
+                new SystemdSlices(this::call),
+                KubeletMeters.create(new RuntimeCallMeters()).cgroupOperations());
         this.classes = classes(ReservedResources.NOTHING);
     }
 

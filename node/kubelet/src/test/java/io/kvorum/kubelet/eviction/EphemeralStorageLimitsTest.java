@@ -55,7 +55,8 @@ class EphemeralStorageLimitsTest {
 
         volumeHolds(pod, 5 * MIB + 1);
         assertThat(storage.excess(pod, Map.of()))
-                .contains("Usage of EmptyDir volume \"v\" exceeds the limit \"5Mi\". ");
+                .contains(new EphemeralStorageLimits.Excess(
+                        "emptydirfs.limit", "Usage of EmptyDir volume \"v\" exceeds the limit \"5Mi\". "));
     }
 
     @Test
@@ -65,7 +66,9 @@ class EphemeralStorageLimitsTest {
 
         assertThat(storage.excess(pod, Map.of("main", 4 * MIB))).isEmpty();
         assertThat(storage.excess(pod, Map.of("main", 5 * MIB)))
-                .contains("Pod ephemeral local storage usage exceeds the total limit of containers 10Mi. ");
+                .contains(new EphemeralStorageLimits.Excess(
+                        "ephemeralpodfs.limit",
+                        "Pod ephemeral local storage usage exceeds the total limit of containers 10Mi. "));
     }
 
     @Test
@@ -87,7 +90,9 @@ class EphemeralStorageLimitsTest {
         used.put(Path.of("/var/log/pods/shop_till_1234/main"), 11 * MIB);
 
         assertThat(storage.excess(pod, Map.of()))
-                .contains("Container main exceeded its local ephemeral storage limit \"10Mi\". ");
+                .contains(new EphemeralStorageLimits.Excess(
+                        "ephemeralcontainerfs.limit",
+                        "Container main exceeded its local ephemeral storage limit \"10Mi\". "));
     }
 
     @Test

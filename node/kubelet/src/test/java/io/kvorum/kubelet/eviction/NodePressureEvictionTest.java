@@ -11,6 +11,7 @@ import io.kvorum.kubelet.config.Threshold;
 import io.kvorum.kubelet.config.ThresholdValue;
 import io.kvorum.kubelet.eviction.Pressure.Level;
 import io.kvorum.kubelet.eviction.Pressure.Shortage;
+import io.kvorum.kubelet.meter.Counters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ class NodePressureEvictionTest {
     private final Map<String, Long> used = new HashMap<>();
     private final List<String> acts = new ArrayList<>();
     private Pressure pressure = Pressure.NONE;
+    private final Counters evictions = new Counters();
     private Runnable images = () -> {};
 
     private final NodePressureEviction relief = new NodePressureEviction(
@@ -46,7 +48,8 @@ class NodePressureEvictionTest {
                             .toList(),
                     (pod, grace, message) ->
                             acts.add(pod.getMetadata().getUid() + " " + grace.toSeconds() + " " + message),
-                    (reason, message) -> {}));
+                    (reason, message) -> {},
+                    evictions));
 
     @Test
     void podsAboveTheirRequestAreEvictedFirstThenByPriority() {
@@ -87,6 +90,17 @@ class NodePressureEvictionTest {
                 .containsExactly(
                         "a 0 The node was low on resource: memory. Threshold quantity: 102400Ki, available: 51200Ki."
                                 + " The pod was using 235520Ki, its request is 65536Ki.");
+    }
+
+    @Test
+    void evictionsAreCountedBySignal() {
+        pod("a", 0, 64, 230);
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
+
+        relief.step(START);
+        relief.step(START.plusSeconds(10));
+
+        assertThat(evictions.values()).containsEntry("memory.available", 1L).containsEntry("nodefs.available", 0L);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public final class LabKubelet {
     private LabKubelet() {}
 
     static KubeletConfig config(String address, Path keys) throws Exception {
+        var certificate = new KubeletConfig.CertificateState(Instant.now().plus(Duration.ofDays(1)));
         return new KubeletConfig(
                 new KubeletConfig.Identity(
                         "h1",
@@ -43,7 +45,8 @@ public final class LabKubelet {
                         "10.43.0.10", "cluster.local", "10.42.0.0/16", "10.43.0.0/16", "/etc/resolv.conf"),
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
-                new KubeletConfig.Listener(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)));
+                new KubeletConfig.Listener(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)),
+                new KubeletConfig.Monitoring(Optional.empty(), () -> certificate, () -> certificate));
     }
 
     public static void main(String[] arguments) throws Exception {

@@ -12,6 +12,7 @@ import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.CsiDrivers;
 import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.linux.CgroupDriver;
+import io.kvorum.kubelet.meter.VolumeMeters;
 import io.kvorum.kubelet.volume.FakeClusterObjects;
 import io.kvorum.kubelet.volume.FakeImageVolumes;
 import io.kvorum.kubelet.volume.FakeMounts;
@@ -42,7 +43,8 @@ class OrphanedPodsTest {
                         objects,
                         new PodVolumes.Sources(
                                 new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ofMillis(1)),
-                                new FakeImageVolumes(mounts)),
+                                new FakeImageVolumes(mounts),
+                                new VolumeMeters()),
                         mounts,
                         InstantSource.system()),
                 new CgroupFixture(directory.resolve("cgroup"), CgroupDriver.CGROUPFS).pods(IsolationSettings.DEFAULT));

@@ -13,6 +13,7 @@ import io.kvorum.kubelet.csi.CsiDrivers;
 import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.desired.PodFields;
 import io.kvorum.kubelet.desired.SetupFailed;
+import io.kvorum.kubelet.meter.VolumeMeters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,6 +30,7 @@ public final class VolumeFixture {
     final FakeMounts mounts = new FakeMounts();
     final FakeImageVolumes images = new FakeImageVolumes(mounts);
     final List<SetupFailed> outdated = new ArrayList<>();
+    final VolumeMeters meters = new VolumeMeters();
     final NodePaths paths;
     final PodVolumes volumes;
 
@@ -36,7 +38,7 @@ public final class VolumeFixture {
         paths = new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory);
         CsiMounter ofDrivers = new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ofMillis(1));
         volumes = new PodVolumes(
-                paths, objects, new PodVolumes.Sources(ofDrivers, images), mounts, InstantSource.system());
+                paths, objects, new PodVolumes.Sources(ofDrivers, images, meters), mounts, InstantSource.system());
         objects.configMaps.put(
                 "settings", new ConfigMapBuilder().addToData("a", "1").build());
         objects.secrets.put("keys", new SecretBuilder().addToData("a", "MQ==").build());

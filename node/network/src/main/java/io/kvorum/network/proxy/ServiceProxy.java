@@ -13,6 +13,8 @@ import io.kvorum.network.Command;
 import io.kvorum.network.KernelSettings;
 import io.kvorum.network.NftTables;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,16 +66,24 @@ public final class ServiceProxy implements AutoCloseable {
     private FailFast failFast = FailFast.NONE;
     private final ConntrackCleanup flows = new ConntrackCleanup();
     private final NodeProber nodeChecks;
+    private final SyncListener listener;
+    private final PendingTriggerTimes triggerTimes;
     private volatile boolean closed;
     private Thread worker = Thread.currentThread();
 
-    public ServiceProxy(Informers informers, ProxyConfig config, EventRecorder events) {
+    public ServiceProxy(
+            Informers informers, ProxyConfig config, EventRecorder events, SyncListener listener, InstantSource clock) {
+        this.listener = listener;
+        this.triggerTimes = new PendingTriggerTimes(clock.instant());
         this.warnings = new BudgetWarnings(
                 events,
                 "the Service is not proxied: the Services of its namespace need more than %d rules (ports times endpoints)"
                         .formatted(ServiceTable.MAX_RULES_PER_NAMESPACE));
         this.services = informers.of(Service.class).onChange((before, after) -> changed.offer(true));
-        this.slices = informers.of(EndpointSlice.class).onChange((before, after) -> changed.offer(true));
+        this.slices = informers.of(EndpointSlice.class).onChange((before, after) -> {
+            triggerTimes.changed(before, after);
+            changed.offer(true);
+        });
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
             if (!zone(before).equals(zone(after))
                     || (isOwn(after) && !BalancerScope.of(before).equals(BalancerScope.of(after)))
@@ -117,13 +127,7 @@ public final class ServiceProxy implements AutoCloseable {
                 if (changed.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS) != null || isRemoved()) {
                     Thread.sleep(GATHER);
                     changed.clear();
-                    List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
-                    if (apply(allSlices)) {
-                        Thread.sleep(pause(allSlices));
-                    } else {
-                        Thread.sleep(RETRY);
-                        changed.offer(true);
-                    }
+                    Thread.sleep(sync());
                 }
             }
         } catch (InterruptedException ended) {
@@ -131,6 +135,23 @@ public final class ServiceProxy implements AutoCloseable {
         } finally {
             healthChecks.close();
         }
+    }
+
+    /** Returns the pause before the next sync. */
+    private Duration sync() {
+        long startNanos = System.nanoTime();
+        List<Instant> triggers = triggerTimes.all();
+        List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
+        boolean isApplied = apply(allSlices);
+        Duration duration = Duration.ofNanos(System.nanoTime() - startNanos);
+        if (!isApplied) {
+            listener.failed(duration);
+            changed.offer(true);
+            return RETRY;
+        }
+        triggerTimes.removeOldest(triggers.size());
+        listener.synced(duration, triggers);
+        return pause(allSlices);
     }
 
     private boolean isRemoved() {

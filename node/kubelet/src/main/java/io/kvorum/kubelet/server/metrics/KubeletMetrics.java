@@ -1,16 +1,10 @@
 package io.kvorum.kubelet.server.metrics;
 
-import com.sun.management.OperatingSystemMXBean;
-import io.kvorum.cri.CallCounts;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.probe.ProbeResults;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -21,7 +15,6 @@ import java.util.function.Supplier;
 
 /** The kubelet's own metrics, with upstream's names. Thread-safe. */
 public final class KubeletMetrics {
-    private static final int PAGE_BYTES = 4096;
 
     private final CriClient cri;
     private final KubeletConfig.Identity node;
@@ -44,21 +37,13 @@ public final class KubeletMetrics {
     }
 
     /** Returns {@code /metrics} in the Prometheus text format. */
-    public String text() {
-        MetricsText text = new MetricsText()
-                .add("kubelet_node_name", labels("node", node.name()), 1)
-                .add("kubernetes_build_info", labels("git_version", node.productVersion()), 1);
+    public String text(OperationMetrics operations, ComponentMetrics component) {
+        MetricsText text = new MetricsText().add("kubelet_node_name", labels("node", node.name()), 1);
         containers(text);
-        for (CallCounts.Count count : cri.calls().all()) {
-            SortedMap<String, String> operation = labels("operation_type", count.operation());
-            text.add("kubelet_runtime_operations_total", operation, count.calls());
-            if (count.failures() > 0) {
-                text.add("kubelet_runtime_operations_errors_total", operation, count.failures());
-            }
-        }
         volumes.addTo(text);
         otherNodes(text);
-        process(text);
+        operations.addTo(text);
+        component.addTo(text);
         return text.toString();
     }
 
@@ -82,23 +67,6 @@ public final class KubeletMetrics {
         containers.forEach(
                 (state, count) -> text.add("kubelet_running_containers", labels("container_state", state), count));
         text.add("kubelet_running_pods", new TreeMap<>(), running.size());
-    }
-
-    private static void process(MetricsText text) {
-        SortedMap<String, String> none = new TreeMap<>();
-        text.add(
-                "process_start_time_seconds",
-                none,
-                ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            text.add("process_cpu_seconds_total", none, system.getProcessCpuTime() / 1e9);
-        }
-        try {
-            String[] pages = Files.readString(Path.of("/proc/self/statm")).split(" ");
-            text.add("process_resident_memory_bytes", none, Long.parseLong(pages[1]) * PAGE_BYTES);
-        } catch (IOException notThere) {
-            return;
-        }
     }
 
     /** Returns {@code /metrics/probes} in the Prometheus text format. */

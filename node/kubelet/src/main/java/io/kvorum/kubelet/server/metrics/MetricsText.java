@@ -1,8 +1,8 @@
 package io.kvorum.kubelet.server.metrics;
 
+import io.kvorum.kubelet.meter.Histograms;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -13,26 +13,43 @@ import java.util.stream.Collectors;
  * <p>The Prometheus Java client's writer prints integers as {@code 1.0} and {@code 3.0E9}, which breaks scripts that match lines.
  */
 final class MetricsText {
-    private record Family(String type, List<String> samples) {}
 
-    private final SortedMap<String, Family> families = new TreeMap<>();
+    private final SortedMap<String, List<String>> families = new TreeMap<>();
 
-    /** A name that ends in {@code _total} is a counter; all others are gauges. */
     MetricsText add(String name, SortedMap<String, String> labels, double value) {
-        String type = name.endsWith("_total") ? "counter" : "gauge";
-        String text = labels.isEmpty()
-                ? ""
-                : labels.entrySet().stream()
-                        .map(label -> "%s=\"%s\"".formatted(label.getKey(), escaped(label.getValue())))
-                        .collect(Collectors.joining(",", "{", "}"));
-        families.computeIfAbsent(name, each -> new Family(type, new ArrayList<>()))
-                .samples()
-                .add(name + text + " " + number(value));
+        sample(name, "", labels(labels), value);
         return this;
     }
 
     MetricsText add(String name, SortedMap<String, String> labels, long value) {
         return add(name, labels, (double) value);
+    }
+
+    MetricsText add(String name, Histograms histograms) {
+        histograms.series().forEach(series -> add(name, series));
+        return this;
+    }
+
+    void add(String name, Histograms.Series series) {
+        String labels = labels(series.labels());
+        for (Histograms.Bucket bucket : series.buckets()) {
+            String bound = Double.isInfinite(bucket.seconds()) ? "+Inf" : number(bucket.seconds());
+            sample(name, "_bucket", labels + (labels.isEmpty() ? "" : ",") + "le=\"" + bound + "\"", (double)
+                    bucket.count());
+        }
+        sample(name, "_sum", labels, series.sumSeconds());
+        sample(name, "_count", labels, (double) series.count());
+    }
+
+    private void sample(String family, String suffix, String labels, double value) {
+        families.computeIfAbsent(family, _ -> new ArrayList<>())
+                .add(family + suffix + (labels.isEmpty() ? "" : "{" + labels + "}") + " " + number(value));
+    }
+
+    private static String labels(SortedMap<String, String> labels) {
+        return labels.entrySet().stream()
+                .map(label -> label.getKey() + "=\"" + escaped(label.getValue()) + "\"")
+                .collect(Collectors.joining(","));
     }
 
     private static String escaped(String value) {
@@ -48,14 +65,10 @@ final class MetricsText {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        for (Map.Entry<String, Family> each : families.entrySet()) {
-            text.append("# TYPE ")
-                    .append(each.getKey())
-                    .append(' ')
-                    .append(each.getValue().type())
-                    .append('\n');
-            each.getValue().samples().forEach(sample -> text.append(sample).append('\n'));
-        }
+        families.forEach((name, samples) -> {
+            text.append(MetricCatalog.header(name));
+            samples.forEach(sample -> text.append(sample).append('\n'));
+        });
         return text.toString();
     }
 }

@@ -12,6 +12,7 @@ import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.CsiDrivers;
 import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.desired.SetupFailed;
+import io.kvorum.kubelet.meter.VolumeMeters;
 import io.kvorum.kubelet.volume.FakeClusterObjects;
 import io.kvorum.kubelet.volume.FakeImageVolumes;
 import io.kvorum.kubelet.volume.FakeMounts;
@@ -85,7 +86,7 @@ class ContainerMountsTest {
         PodVolumes volumes = new PodVolumes(
                 paths,
                 objects,
-                new PodVolumes.Sources(ofDrivers, new FakeImageVolumes(mounts)),
+                new PodVolumes.Sources(ofDrivers, new FakeImageVolumes(mounts), new VolumeMeters()),
                 mounts,
                 InstantSource.system());
         return new ContainerMounts(volumes, directory, () -> runtimeIsNew)

@@ -30,6 +30,7 @@ class KubeletMetricsTest {
             results.count(new Result(POD, "nginx", "liveness", true));
 
             assertThat(metrics.probes()).isEqualTo("""
+                # HELP prober_probe_total Probes run, by container, type and result.
                 # TYPE prober_probe_total counter
                 prober_probe_total{container="nginx",namespace="default",pod="web",pod_uid="u1",\
                 probe_type="Liveness",result="successful"} 2
@@ -55,6 +56,7 @@ class KubeletMetricsTest {
             metrics.otherNodes(text);
 
             assertThat(text.toString()).isEqualTo("""
+                # HELP kvorum_node_answers 1 if another node with Service endpoints responds to this node.
                 # TYPE kvorum_node_answers gauge
                 kvorum_node_answers{node="h2"} 1
                 kvorum_node_answers{node="h3"} 0

@@ -17,15 +17,16 @@ class MetricsTextTest {
     @Test
     void theSamplesOfAFamilyAreGroupedUnderItsType() {
         MetricsText text = new MetricsText()
-                .add("b_total", new TreeMap<>(Map.of("pod", "x")), 1.5)
+                .add("pod_cpu_usage_seconds_total", new TreeMap<>(Map.of("pod", "x")), 1.5)
                 .add("a", new TreeMap<>(), 3_000_000_000.0)
-                .add("b_total", new TreeMap<>(Map.of("pod", "\"y\"", "container", "c")), 2);
+                .add("pod_cpu_usage_seconds_total", new TreeMap<>(Map.of("pod", "\"y\"", "container", "c")), 2);
         assertThat(text).hasToString("""
-            # TYPE a gauge
+            # TYPE a untyped
             a 3000000000
-            # TYPE b_total counter
-            b_total{pod="x"} 1.5
-            b_total{container="c",pod="\\"y\\""} 2
+            # HELP pod_cpu_usage_seconds_total CPU time of a pod's containers.
+            # TYPE pod_cpu_usage_seconds_total counter
+            pod_cpu_usage_seconds_total{pod="x"} 1.5
+            pod_cpu_usage_seconds_total{container="c",pod="\\"y\\""} 2
             """);
     }
 

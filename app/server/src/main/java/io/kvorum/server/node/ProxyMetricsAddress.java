@@ -1,0 +1,41 @@
+package io.kvorum.server.node;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Parses {@code --kube-proxy-arg=metrics-bind-address}: an IP address with an optional port. Stateless. */
+final class ProxyMetricsAddress {
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyMetricsAddress.class);
+    private static final int DEFAULT_PORT = 10249;
+    private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.+]):([1-9]\\d{0,4})");
+
+    private ProxyMetricsAddress() {}
+
+    /** Returns empty if the value is empty, which disables the listener, or invalid, which is logged and does not stop the node. */
+    static Optional<InetSocketAddress> of(Map<String, String> proxyArguments) {
+        String value = proxyArguments.getOrDefault("metrics-bind-address", "127.0.0.1");
+        if (value.isEmpty()) {
+            return Optional.empty();
+        }
+        Matcher parts = WITH_PORT.matcher(value);
+        try {
+            return Optional.of(
+                    parts.matches()
+                            ? new InetSocketAddress(
+                                    InetAddress.ofLiteral(parts.group(1)), Integer.parseInt(parts.group(2)))
+                            : new InetSocketAddress(InetAddress.ofLiteral(value), DEFAULT_PORT));
+        } catch (IllegalArgumentException invalid) {
+            LOG.atWarn()
+                    .addKeyValue("value", value)
+                    .log(
+                            "not serving the service proxy's metrics: --kube-proxy-arg=metrics-bind-address must be IP or IP:PORT");
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.kvorum.kubelet.meter;
+
+import io.kvorum.network.proxy.SyncListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** The measurements of the service proxy's syncs, with upstream's labels and buckets. Thread-safe. */
+public final class ProxyMeters implements SyncListener {
+    /** The service proxy supports no other IP family. */
+    public static final String IP_FAMILY = "IPv4";
+
+    private static final List<Double> PROGRAMMING_BOUNDS = Stream.of(
+                    Histograms.linear(0, 0.25, 3),
+                    Histograms.linear(1, 1, 59),
+                    Histograms.linear(60, 5, 12),
+                    Histograms.linear(120, 30, 7))
+            .flatMap(List::stream)
+            .toList();
+
+    private final InstantSource clock;
+    private final Histograms syncs = new Histograms(Histograms.exponential(0.001, 2, 15), "ip_family");
+    private final Histograms programming = new Histograms(PROGRAMMING_BOUNDS, "ip_family");
+    private final AtomicLong failures = new AtomicLong();
+    private volatile Instant lastSync = Instant.EPOCH;
+
+    public ProxyMeters(InstantSource clock) {
+        this.clock = clock;
+        syncs.declare(IP_FAMILY);
+        programming.declare(IP_FAMILY);
+    }
+
+    @Override
+    public void synced(Duration duration, List<Instant> triggerTimes) {
+        Instant now = clock.instant();
+        lastSync = now;
+        syncs.observe(duration, IP_FAMILY);
+        // Anyone who may write an EndpointSlice can set a trigger time, also one in the distant future.
+        triggerTimes.forEach(time ->
+                programming.observe(time.isAfter(now) ? Duration.ZERO : Duration.between(time, now), IP_FAMILY));
+    }
+
+    @Override
+    public void failed(Duration duration) {
+        syncs.observe(duration, IP_FAMILY);
+        failures.incrementAndGet();
+    }
+
+    public Histograms syncs() {
+        return syncs;
+    }
+
+    public Histograms programming() {
+        return programming;
+    }
+
+    public long failures() {
+        return failures.get();
+    }
+
+    /** Returns the end of the last successful sync; the epoch before the first one. */
+    public Instant lastSync() {
+        return lastSync;
+    }
+}
