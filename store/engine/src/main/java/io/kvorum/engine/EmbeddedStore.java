@@ -87,6 +87,7 @@ public final class EmbeddedStore implements Store {
     private final AutoCompactor autoCompactor;
     private final Leases leases;
     private final Maintenance upkeep;
+    private final SpaceMaintenance spaceMaintenance;
     private final Members members;
     private final LearnerPromoter learnerPromoter;
     private final CorruptionCheck historyCheck;
@@ -136,11 +137,14 @@ public final class EmbeddedStore implements Store {
                         quota));
         leases = new Leases(proposer, leaseClock, currentReplica, quota, this::stillLeads, log);
         upkeep = new Maintenance(currentReplica, proposer, log, config);
+        spaceMaintenance =
+                new SpaceMaintenance(log, upkeep, new ReplicaFile(currentReplica, upkeep, this::trouble), nanoTime);
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
         historyCheck = new CorruptionCheck(log, upkeep);
         log.answerWith(question -> ClusterVersion.answer(question)
+                .or(() -> spaceMaintenance.defragmenter().answer(question))
                 .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))
                 .orElseGet(() -> historyCheck.answer(question)));
         accounts = new Accounts(currentReplica, proposer, tokens);
@@ -414,6 +418,10 @@ public final class EmbeddedStore implements Store {
         return upkeep;
     }
 
+    public SpaceMaintenance spaceMaintenance() {
+        return spaceMaintenance;
+    }
+
     public Members members() {
         return members;
     }
@@ -555,6 +563,7 @@ public final class EmbeddedStore implements Store {
     /** Stops accepting requests, closes the log, flushes the applied changes and closes the file, in that order. */
     @Override
     public void close() {
+        spaceMaintenance.close();
         health.stop("it is closed");
         leaseClock.close();
         autoCompactor.close();

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces the space quota by etcd's rules: exceeding it raises an alarm, and only deletes are accepted until an operator disarms it.
+ * Enforces the space quota by etcd's rules: exceeding it raises an alarm, and only deletes are accepted until it is disarmed.
  * Used only by the writing thread.
  */
 final class Quota {
@@ -41,7 +41,7 @@ final class Quota {
             turn.facts().write(Fact.NO_SPACE, 1);
             LOG.atError()
                     .addKeyValue("quota-bytes", quotaBytes)
-                    .log("database space exceeded; delete unneeded objects, and disarm the alarm ten minutes later");
+                    .log("database space exceeded; delete unneeded objects or raise the quota");
         }
         if (isFull || isAlarmOn) {
             throw new StoreException.Full(Math.max(maxUsedBytes, quotaBytes), quotaBytes);

@@ -51,6 +51,7 @@ public final class SqlStore implements Store {
     private final Writer writer;
     private final LeadershipListeners listeners = new LeadershipListeners();
     private final Election election;
+    private final FileShrinker shrinker;
     private final TableMaintenance upkeep;
     private final ChangeTail changeTail;
 
@@ -64,7 +65,13 @@ public final class SqlStore implements Store {
         table.connection().commit();
         writer = new Writer(table, database, feed, clock, settings);
         election = new Election(writer, listeners, System::nanoTime, dialect.isShared());
-        upkeep = new TableMaintenance(new CompactionSweep(database, writer), writer, election);
+        shrinker = new FileShrinker(writer);
+        upkeep = new TableMaintenance(
+                new CompactionSweep(database, writer),
+                shrinker,
+                new AlarmReset(writer, settings.quotaBytes(), clock),
+                writer,
+                election);
         changeTail = new ChangeTail(dialect, feed, writer);
     }
 
@@ -142,7 +149,11 @@ public final class SqlStore implements Store {
                 Math.max(0, feed.compacted() - 1 - new MetadataTables(table).read(Fact.SWEPT))));
     }
 
-    /** Returns true if the quota was exceeded, so that puts are rejected until {@link #endAlarm}. */
+    public FileShrinker shrinker() {
+        return shrinker;
+    }
+
+    /** Returns true if the quota was exceeded, so that puts are rejected until the alarm is disarmed. */
     public boolean isAlarmOn() {
         return settings.quotaBytes() != SqlSettings.NO_QUOTA
                 && database.read(table -> new MetadataTables(table).read(Fact.NO_SPACE)) != 0;

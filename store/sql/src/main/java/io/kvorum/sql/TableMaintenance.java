@@ -22,6 +22,8 @@ final class TableMaintenance implements AutoCloseable {
     private static final Duration WARN_EVERY = Duration.ofHours(1);
 
     private final CompactionSweep sweep;
+    private final FileShrinker shrinker;
+    private final AlarmReset alarmReset;
     private final Writer writer;
     private final Election election;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -32,7 +34,10 @@ final class TableMaintenance implements AutoCloseable {
     private long expiredAt = System.nanoTime() - PAUSE.toNanos();
     private long warnedAt = System.nanoTime() - WARN_EVERY.toNanos();
 
-    TableMaintenance(CompactionSweep sweep, Writer writer, Election election) {
+    TableMaintenance(
+            CompactionSweep sweep, FileShrinker shrinker, AlarmReset alarmReset, Writer writer, Election election) {
+        this.shrinker = shrinker;
+        this.alarmReset = alarmReset;
         this.sweep = sweep;
         this.writer = writer;
         this.election = election;
@@ -63,6 +68,7 @@ final class TableMaintenance implements AutoCloseable {
             if (System.nanoTime() - expiredAt >= PAUSE.toNanos()) {
                 expiredAt = System.nanoTime();
                 expire(fence);
+                alarmReset.check();
             }
             return tidy(fence);
         } catch (StoreException e) {
@@ -101,9 +107,7 @@ final class TableMaintenance implements AutoCloseable {
                     .addKeyValue("revisions", left)
                     .log("the database still contains much compacted history; deleting it incrementally");
         }
-        return left == 0
-                && !writer.write(
-                        turn -> turn.table().dialect().shrink(turn.table().connection()));
+        return left == 0 && !shrinker.step();
     }
 
     @Override

@@ -139,6 +139,8 @@ class TableMaintenanceTest implements StoreCalls {
 
         await(() -> store.databaseStatus().compactionLag() == 0);
         await(() -> store.databaseStatus().sizeBytes() < before / 4);
+        await(() -> store.shrinker().runs() > 0);
+        assertThat(store.shrinker().reclaimedBytes()).isGreaterThan(before / 2);
         assertThat(keys("k")).containsExactly("k/big", "k/kept");
         store.close();
         assertThat(Files.size(datastore.file())).isLessThan(before / 4);
@@ -167,6 +169,21 @@ class TableMaintenanceTest implements StoreCalls {
         store.endAlarm();
         put("a", "2");
         assertThat(store.isAlarmOn()).isFalse();
+    }
+
+    @Test
+    void alarmIsDisarmedAutomaticallyWhenTheDataIsBelowTheQuota() {
+        store.close();
+        open(SqlSettings.DEFAULT.withQuotaBytes(2_000_000));
+        fill();
+        store.close();
+        open(SqlSettings.DEFAULT.withQuotaBytes(4_000_000));
+        assertThat(store.isAlarmOn()).isTrue();
+
+        now.addAndGet(60_000);
+
+        await(() -> !store.isAlarmOn());
+        put("a", "1");
     }
 
     @Test

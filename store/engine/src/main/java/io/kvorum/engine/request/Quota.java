@@ -55,7 +55,7 @@ public final class Quota {
                 proposer.propose(new Command.ChangeAlarm(new Alarm(self.value(), Alarm.Kind.NO_SPACE), true), null);
                 logger.atError()
                         .addKeyValue("quota-bytes", quotaBytes)
-                        .log("database space exceeded; compact, defragment and disarm the alarm");
+                        .log("database space exceeded; delete unneeded objects or raise the quota");
             } catch (StoreException e) {
                 logger.atDebug().setCause(e).log("failed to raise the NOSPACE alarm; the next write retries");
             } finally {

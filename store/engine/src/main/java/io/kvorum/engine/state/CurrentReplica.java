@@ -28,6 +28,7 @@ public final class CurrentReplica implements AutoCloseable {
     private final EngineConfig config;
     private final Replica.Monitoring monitoring;
     private volatile Replica current;
+    private volatile boolean isDefragmenting;
 
     /** @param damaged is called when corruption is found; must not block */
     public CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
@@ -127,18 +128,33 @@ public final class CurrentReplica implements AutoCloseable {
      */
     public void defragment(Duration timeout) {
         take(MAX_HOLDS, timeout, "a snapshot is being saved; defragment after it finishes");
+        isDefragmenting = true;
         try {
             defragment();
         } finally {
+            isDefragmenting = false;
             holds.release(MAX_HOLDS);
         }
+    }
+
+    public boolean isDefragmenting() {
+        return isDefragmenting;
     }
 
     private synchronized void defragment() {
         Replica replica = current;
         Path before = replica.directory();
         Path fresh = data.newBeside(before);
-        Backend old = replica.defragment(fresh, data.library(), config, data::choose);
+        Backend old;
+        try {
+            old = replica.defragment(fresh, data.library(), config, data::choose);
+        } catch (RuntimeException e) {
+            // A partial copy can fill the disk. It must stay if the next start would open it.
+            if (data.isChosen(before)) {
+                discard(fresh);
+            }
+            throw e;
+        }
         old.close();
         discard(before);
     }

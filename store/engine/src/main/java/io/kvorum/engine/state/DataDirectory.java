@@ -112,6 +112,15 @@ final class DataDirectory {
         }
     }
 
+    /** Returns true if the directory is known to be the current one. */
+    boolean isChosen(Path directory) {
+        try {
+            return states.resolve(Files.readString(current).strip()).equals(directory);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Durably makes the directory the current one. */
     void choose(Path directory) {
         try {

@@ -82,10 +82,10 @@ public interface Dialect extends AutoCloseable {
     /**
      * Releases a small amount of disk space after rows were deleted.
      *
-     * @return whether there is more to release
+     * @return the number of bytes released; 0 if there is nothing more to release
      */
-    default boolean shrink(Connection connection) throws SQLException {
-        return false;
+    default long shrink(Connection connection) throws SQLException {
+        return 0;
     }
 
     /** Releases shared resources, such as threads, after all connections are closed. */

@@ -313,15 +313,16 @@ public class SqliteDialect implements Dialect {
 
     /** Keeps some free pages for future rows. */
     @Override
-    public boolean shrink(Connection connection) throws SQLException {
+    public long shrink(Connection connection) throws SQLException {
         long spare = Math.max(SPARE_PAGES, number(connection, "PRAGMA page_count") / 8);
         if (number(connection, "PRAGMA freelist_count") < spare + PAGES_A_STEP) {
-            return false;
+            return 0;
         }
+        long before = sizeBytes(connection);
         try (Statement statement = connection.createStatement()) {
             // executeUpdate() runs to completion; execute() would free only one page
             statement.executeUpdate("PRAGMA incremental_vacuum(" + PAGES_A_STEP + ")");
         }
-        return number(connection, "PRAGMA auto_vacuum") != 0;
+        return before - sizeBytes(connection);
     }
 }

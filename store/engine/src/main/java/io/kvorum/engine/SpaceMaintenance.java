@@ -1,0 +1,106 @@
+package io.kvorum.engine;
+
+import io.kvorum.engine.defrag.DatabaseFile;
+import io.kvorum.engine.defrag.DefragmentationCoordinator;
+import io.kvorum.engine.defrag.MemberDefragmenter;
+import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.Alarm;
+import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.MemberId;
+import io.kvorum.raft.ReplicatedLog;
+import io.kvorum.store.StoreException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Once a minute, disarms NOSPACE alarms that no longer apply and, on the leader, coordinates defragmentation. Thread-safe. */
+public final class SpaceMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceMaintenance.class);
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
+    /** The margin keeps the next few writes from raising the alarm again. */
+    private static final double DISARM_BELOW_QUOTA = 0.8;
+
+    private final ReplicatedLog log;
+    private final Maintenance maintenance;
+    private final DatabaseFile file;
+    private final MemberDefragmenter defragmenter;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    SpaceMaintenance(ReplicatedLog log, Maintenance maintenance, DatabaseFile file, LongSupplier nanoTime) {
+        this.log = log;
+        this.maintenance = maintenance;
+        this.file = file;
+        this.defragmenter = new MemberDefragmenter(file, nanoTime);
+    }
+
+    public MemberDefragmenter defragmenter() {
+        return defragmenter;
+    }
+
+    /** @param isDefragmenting false to never defragment this member automatically; as the leader, it still coordinates the others */
+    public void start(boolean isDefragmenting) {
+        if (isDefragmenting) {
+            defragmenter.enable();
+        }
+        Thread.ofVirtual().name("space-maintenance").start(() -> {
+            try {
+                while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                    check();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    void check() {
+        try {
+            disarmAlarms();
+            new DefragmentationCoordinator(log.self(), this::ask, file::appliedIndex)
+                    .run(log.leadership(), log.members());
+        } catch (StoreException | LogUnavailable | UncheckedIOException e) {
+            LOG.atDebug().setCause(e).log("space maintenance failed, retrying later");
+        }
+    }
+
+    private Bytes ask(MemberId member, Bytes query) {
+        return member.equals(log.self())
+                ? defragmenter.answer(query).orElseThrow()
+                : log.ask(member, query, QUERY_TIMEOUT);
+    }
+
+    /** Another member that still exceeds its quota keeps or raises its own alarm. */
+    private void disarmAlarms() {
+        for (Alarm alarm : maintenance.alarms()) {
+            if (alarm.kind() != Alarm.Kind.NO_SPACE || !isResponsibleFor(alarm) || !file.isHealthy()) {
+                continue;
+            }
+            long inUseBytes = file.usage().inUseBytes();
+            if (inUseBytes < DISARM_BELOW_QUOTA * maintenance.quotaBytes()) {
+                maintenance.end(alarm);
+                LOG.atInfo()
+                        .addKeyValue("bytes-in-use", inUseBytes)
+                        .addKeyValue("quota-bytes", maintenance.quotaBytes())
+                        .log("the database is below its quota again; disarmed the NOSPACE alarm");
+            }
+        }
+    }
+
+    /** Each member handles its own alarm, and the leader also handles those of removed members. */
+    private boolean isResponsibleFor(Alarm alarm) {
+        return alarm.member() == log.self().value()
+                || (log.leadership().isSelf()
+                        && log.members().stream().noneMatch(each -> each.id().value() == alarm.member()));
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        defragmenter.close();
+    }
+}
