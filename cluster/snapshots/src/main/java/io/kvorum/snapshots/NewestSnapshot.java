@@ -15,21 +15,22 @@ import org.slf4j.LoggerFactory;
  */
 final class NewestSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(NewestSnapshot.class);
-    private static final Duration TIMEOUT = Duration.ofMillis(250);
 
     private final SnapshotCatalogue catalogue;
     private final String node;
+    private final Duration timeout;
     private volatile Optional<SavedSnapshot> newest = Optional.empty();
     private @Nullable Thread listing;
 
-    NewestSnapshot(SnapshotCatalogue catalogue, String node) {
+    NewestSnapshot(SnapshotCatalogue catalogue, String node, Duration timeout) {
+        this.timeout = timeout;
         this.catalogue = catalogue;
         this.node = node;
     }
 
     Optional<SavedSnapshot> find() {
         try {
-            refresh().join(TIMEOUT);
+            refresh().join(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -44,8 +45,7 @@ final class NewestSnapshot {
         return listing;
     }
 
-    /** Lists the directory on the calling thread, without a timeout. */
-    Optional<SavedSnapshot> list() {
+    private void list() {
         Optional<SavedSnapshot> found = Optional.empty();
         try {
             found = catalogue.list().stream()
@@ -57,6 +57,5 @@ final class NewestSnapshot {
             LOG.atDebug().setCause(e).log("failed to list the snapshots");
         }
         newest = found;
-        return found;
     }
 }

@@ -44,6 +44,19 @@ public final class SnapshotEvents {
         tell(file, "Normal", "ETCDSnapshotDeleted", "Snapshot %s deleted from %s".formatted(name(file), place(file)));
     }
 
+    void restoreTested(ObjectNode file, RestoreTestResult result) throws IOException {
+        String reason = switch (result.outcome()) {
+            case PASSED -> "ETCDSnapshotRestoreTestPassed";
+            case FAILED -> "ETCDSnapshotRestoreTestFailed";
+            case SKIPPED -> "ETCDSnapshotRestoreTestSkipped";
+        };
+        tell(
+                file,
+                result.outcome() == RestoreTestResult.Outcome.PASSED ? "Normal" : "Warning",
+                reason,
+                "Restore test of snapshot %s on %s: %s".formatted(name(file), node, result.message()));
+    }
+
     private static String name(ObjectNode file) {
         return file.path("spec").path("snapshotName").asString("");
     }

@@ -60,6 +60,8 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
 
         record Deleted(ObjectNode file) implements Happening {}
 
+        record Tested(ObjectNode file, RestoreTestResult result) implements Happening {}
+
         /** A request to resync. */
         record Look() implements Happening {}
 
@@ -103,6 +105,11 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
     }
 
     @Override
+    public void restoreTested(SavedSnapshot snapshot, RestoreTestResult result) {
+        tell(new Happening.Tested(SnapshotObjects.of(snapshot, node), result));
+    }
+
+    @Override
     public void deleted(SavedSnapshot snapshot) {
         tell(new Happening.Deleted(SnapshotObjects.of(snapshot, node)));
     }
@@ -142,6 +149,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
                     untold.add(failed);
                 }
                 case Happening.Deleted deleted -> untold.add(deleted);
+                case Happening.Tested tested -> untold.add(tested);
                 case Happening.Look _ -> {}
                 case Happening.End _ -> {
                     return false;
@@ -252,6 +260,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
                 case Happening.Saved saved -> events.saved(withUid(saved.file()));
                 case Happening.Failed failed -> events.failed(withUid(failed.file()));
                 case Happening.Deleted deleted -> events.deleted(deleted.file());
+                case Happening.Tested tested -> events.restoreTested(withUid(tested.file()), tested.result());
                 case Happening.Look _, Happening.End _ -> {}
             }
             untold.removeFirst();

@@ -13,9 +13,7 @@ public final class SnapshotMetrics implements SnapshotObserver {
 
     private final Histogram local;
     private final Histogram bucket;
-    private final Gauge lastSuccess;
     private final Gauge lastBytes;
-    private final Gauge lastUpload;
 
     public SnapshotMetrics(PrometheusRegistry registry) {
         local = duration(
@@ -26,15 +24,7 @@ public final class SnapshotMetrics implements SnapshotObserver {
                 registry,
                 "k3s_etcd_snapshot_save_s3_duration_seconds",
                 "Time taken to upload a snapshot to S3 and verify it.");
-        lastSuccess = gauge(
-                registry,
-                "kvorum_etcd_snapshot_last_success_timestamp_seconds",
-                "Time at which the last snapshot was saved and verified.");
         lastBytes = gauge(registry, "kvorum_etcd_snapshot_last_size_bytes", "Size of the last snapshot.");
-        lastUpload = gauge(
-                registry,
-                "kvorum_etcd_snapshot_last_upload_timestamp_seconds",
-                "Time at which the newest snapshot in S3 was taken.");
     }
 
     private static Histogram duration(PrometheusRegistry registry, String name, String help) {
@@ -53,7 +43,6 @@ public final class SnapshotMetrics implements SnapshotObserver {
     @Override
     public void saved(SavedSnapshot snapshot, Duration took) {
         local.labelValues("success").observe(seconds(took));
-        lastSuccess.set((double) snapshot.createdAt().getEpochSecond());
         lastBytes.set((double) snapshot.sizeBytes());
     }
 
@@ -65,19 +54,12 @@ public final class SnapshotMetrics implements SnapshotObserver {
     @Override
     public void uploaded(BucketSnapshot copy, Duration took) {
         bucket.labelValues("success").observe(seconds(took));
-        lastUpload.set((double) copy.createdAt().getEpochSecond());
     }
 
     @Override
     public void uploadFailed(FailedSnapshot failed, Duration took) {
         bucket.labelValues("error").observe(seconds(took));
     }
-
-    @Override
-    public void deleted(SavedSnapshot snapshot) {}
-
-    @Override
-    public void deleted(BucketSnapshot copy) {}
 
     private static double seconds(Duration took) {
         return took.toNanos() / 1e9;

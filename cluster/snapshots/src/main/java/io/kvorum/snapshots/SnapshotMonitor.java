@@ -36,12 +36,24 @@ final class SnapshotMonitor implements SnapshotObserver {
     }
 
     SnapshotHealth health() {
-        return new SnapshotHealth(
-                newest.find().map(SavedSnapshot::createdAt),
-                history.upload(),
-                interval(),
-                settings.isForS3(),
-                history.restoreTest());
+        return new SnapshotHealth(local(), s3(), interval(), isS3Enabled(), restoreTest());
+    }
+
+    Optional<Instant> local() {
+        return newest.find().map(SavedSnapshot::createdAt);
+    }
+
+    Optional<Instant> s3() {
+        return history.upload();
+    }
+
+    boolean isS3Enabled() {
+        return settings.isForS3();
+    }
+
+    /** Empty while the tests are disabled, because nothing would replace an old failure. */
+    Optional<RestoreTestResult> restoreTest() {
+        return settings.restoreTestInterval().isZero() ? Optional.empty() : history.restoreTest();
     }
 
     Optional<Duration> interval() {

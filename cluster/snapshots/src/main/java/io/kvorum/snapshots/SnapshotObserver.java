@@ -14,6 +14,8 @@ public interface SnapshotObserver {
 
     default void uploadFailed(FailedSnapshot failed, Duration took) {}
 
+    default void restoreTested(SavedSnapshot snapshot, RestoreTestResult result) {}
+
     default void deleted(SavedSnapshot snapshot) {}
 
     default void deleted(BucketSnapshot copy) {}

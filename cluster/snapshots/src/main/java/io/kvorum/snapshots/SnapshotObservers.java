@@ -32,6 +32,11 @@ public record SnapshotObservers(List<SnapshotObserver> all) implements SnapshotO
     }
 
     @Override
+    public void restoreTested(SavedSnapshot snapshot, RestoreTestResult result) {
+        all.forEach(each -> each.restoreTested(snapshot, result));
+    }
+
+    @Override
     public void deleted(SavedSnapshot snapshot) {
         all.forEach(each -> each.deleted(snapshot));
     }

@@ -1,6 +1,7 @@
 package io.kvorum.snapshots;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * The schedule and location of this server's snapshots.
@@ -11,7 +12,8 @@ import java.nio.file.Path;
  * @param retention the number of snapshots kept per prefix
  * @param isForS3 true if they are also uploaded to S3
  * @param isOwnDirectory true for the default directory, which is created if it is missing
- * @param stateDirectory the directory for the snapshot history and for restore tests
+ * @param serverDirectory contains the token, the snapshot history and the files of a restore test
+ * @param restoreTestInterval the time between two restore tests; zero disables them
  */
 public record SnapshotSettings(
         boolean isScheduled,
@@ -23,4 +25,5 @@ public record SnapshotSettings(
         boolean isCompressed,
         boolean isForS3,
         S3Options s3,
-        Path stateDirectory) {}
+        Path serverDirectory,
+        Duration restoreTestInterval) {}

@@ -10,19 +10,23 @@ import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Wires one server's snapshots: the schedule, the HTTP endpoint and the ETCDSnapshotFile objects. */
+/** Wires one server's snapshots: the schedule, the restore tests, the HTTP endpoint and the ETCDSnapshotFile objects. */
 public final class Snapshots implements ServerComponent {
+    private static final Duration LIST_TIMEOUT = Duration.ofMillis(250);
+
     private final SnapshotFileController records;
     private final SnapshotService service;
     private final SnapshotEndpoint endpoint;
     private final NewestSnapshot newest;
     private final SnapshotMonitor monitor;
+    private final RestoreTestSchedule restoreTests;
 
     /**
      * Starts the schedule, if it is enabled.
@@ -42,8 +46,8 @@ public final class Snapshots implements ServerComponent {
         var clock = InstantSource.system();
         this.records =
                 new SnapshotFileController(cluster, new SnapshotEvents(cluster, node, clock, new SecureRandom()), node);
-        var history = new SnapshotHistory(settings.stateDirectory().resolve("snapshot-history.json"));
-        this.newest = new NewestSnapshot(new SnapshotCatalogue(settings.directory()), node);
+        var history = new SnapshotHistory(settings.serverDirectory().resolve("db/snapshot-history.json"));
+        this.newest = new NewestSnapshot(new SnapshotCatalogue(settings.directory()), node, LIST_TIMEOUT);
         this.monitor = new SnapshotMonitor(settings, node, newest, history, clock);
         var observers = new SnapshotObservers(List.of(monitor, new SnapshotMetrics(metrics), records));
         this.service = new SnapshotService(
@@ -53,6 +57,15 @@ public final class Snapshots implements ServerComponent {
                 clock,
                 new SnapshotService.Cluster(cluster, observers, password));
         this.endpoint = new SnapshotEndpoint(service, node);
+        var tester = new RestoreTester(
+                settings.serverDirectory(),
+                () -> RestoreTester.Spare.of(settings.serverDirectory().resolve("db")),
+                clock);
+        this.restoreTests = new RestoreTestSchedule(
+                settings.restoreTestInterval(),
+                new RestoreTestSchedule.Parts(tester, newest, history, observers),
+                clock);
+        SnapshotHealthMetrics.register(monitor, metrics);
     }
 
     /** Returns within a fraction of a second, and needs neither the datastore nor S3. It also works before {@link #start}. */
@@ -70,10 +83,11 @@ public final class Snapshots implements ServerComponent {
         return List.of(Route.of(SnapshotEndpoint.PATH, List.of("POST"), Access.SERVERS_AND_ADMINISTRATORS, endpoint));
     }
 
-    /** Starts syncing the ETCDSnapshotFile objects. */
+    /** Starts the restore tests, and syncing the ETCDSnapshotFile objects. */
     @Override
     public void start() {
         newest.refresh();
+        restoreTests.start();
         records.start(new SnapshotFileController.Present(
                 () -> service.list(Optional.empty()),
                 () -> monitor.observeListing(() -> service.listBucket(BucketRequest.AS_SET))));
@@ -81,6 +95,7 @@ public final class Snapshots implements ServerComponent {
 
     @Override
     public void close() {
+        restoreTests.close();
         service.close();
         records.close();
     }

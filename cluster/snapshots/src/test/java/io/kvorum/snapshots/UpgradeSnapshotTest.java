@@ -6,6 +6,7 @@ import io.kvorum.snapshot.EtcdBucket;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,8 @@ class UpgradeSnapshotTest {
                 false,
                 false,
                 S3Options.of(Map.of()),
-                directory);
+                directory,
+                Duration.ZERO);
         UpgradeSnapshot.save(
                 settings, "h1", "token", () -> new Content(directory, sizeBytes), Instant.ofEpochSecond(second));
         return new SnapshotCatalogue(snapshots)

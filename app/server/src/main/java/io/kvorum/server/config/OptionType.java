@@ -1,6 +1,7 @@
 package io.kvorum.server.config;
 
 import io.kvorum.model.GoBoolean;
+import io.kvorum.model.GoDuration;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.server.config.Option.Kind;
 import io.kvorum.snapshot.schedule.CronTimes;
@@ -9,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.EnumSet;
 import java.util.Set;
@@ -56,6 +58,9 @@ public record OptionType<T>(String name, Kind kind, String expected, Function<St
     static final OptionType<URI> SERVER_URL =
             value("URL", "a URL such as https://10.0.0.1:6443", OptionType::serverUrl);
     static final OptionType<String> CRON = value("cron", "five fields such as \"" + DEFAULT + "\"", OptionType::cron);
+
+    static final OptionType<Duration> INTERVAL =
+            value("duration", "0, or a duration of at least 1s such as " + DEFAULT, OptionType::interval);
 
     /** Parses an octal mode into a string such as {@code rw-r--r--}. */
     static final OptionType<String> FILE_MODE = value("file mode", "an octal mode such as 644", OptionType::mode);
@@ -113,6 +118,12 @@ public record OptionType<T>(String name, Kind kind, String expected, Function<St
     private static String cron(String text) {
         CronTimes.parse(text, ZoneOffset.UTC);
         return text;
+    }
+
+    private static Duration interval(String text) {
+        return GoDuration.read(text)
+                .filter(interval -> interval.isZero() || interval.toSeconds() >= 1)
+                .orElseThrow(() -> new IllegalArgumentException(text));
     }
 
     private static String mode(String octal) {

@@ -47,6 +47,7 @@ public record ServerConfig(
         Map<String, String> controllerArguments,
         Map<String, String> schedulerArguments,
         boolean isVerbose,
+        boolean isAutoDefragEnabled,
         SnapshotSettings snapshots,
         Recovery recovery) {
     /**

@@ -98,6 +98,7 @@ public final class ServerConfigReader {
                 arguments(ServerOptions.KUBE_CONTROLLER_MANAGER_ARG),
                 arguments(ServerOptions.KUBE_SCHEDULER_ARG),
                 settings.isOn(NodeOptions.DEBUG),
+                !settings.isOn(ServerOptions.ETCD_DISABLE_AUTO_DEFRAG),
                 new SnapshotSettingsReader(settings).read(),
                 recovery());
     }

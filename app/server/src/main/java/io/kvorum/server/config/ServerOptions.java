@@ -7,6 +7,7 @@ import static io.kvorum.server.config.OptionType.CIDR;
 import static io.kvorum.server.config.OptionType.COUNT;
 import static io.kvorum.server.config.OptionType.CRON;
 import static io.kvorum.server.config.OptionType.FILE_MODE;
+import static io.kvorum.server.config.OptionType.INTERVAL;
 import static io.kvorum.server.config.OptionType.IP_ADDRESS;
 import static io.kvorum.server.config.OptionType.LIST;
 import static io.kvorum.server.config.OptionType.PATH;
@@ -22,6 +23,7 @@ import io.kvorum.server.config.OptionType.PortRange;
 import io.kvorum.snapshots.S3Option;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -239,6 +241,9 @@ public final class ServerOptions {
             .help("Private key file of the datastore client certificate");
     static final Option<Boolean> ETCD_EXPOSE_METRICS =
             DATASTORE.flag("etcd-expose-metrics", BOOLEAN).help("Also serve etcd metrics on the node IP, port 2381");
+    static final Option<Boolean> ETCD_DISABLE_AUTO_DEFRAG = DATASTORE
+            .flag("etcd-disable-auto-defrag", BOOLEAN)
+            .help("Disable the automatic defragmentation of this server's embedded etcd member");
 
     static final Option<Boolean> ETCD_DISABLE_SNAPSHOTS =
             SNAPSHOTS.flag("etcd-disable-snapshots", BOOLEAN).help("Disable scheduled snapshots");
@@ -264,6 +269,10 @@ public final class ServerOptions {
             .help("Interval at which the snapshot list is reconciled");
     static final Option<Boolean> ETCD_SNAPSHOT_COMPRESS =
             SNAPSHOTS.flag("etcd-snapshot-compress", BOOLEAN).help("Compress snapshots");
+    static final Option<Duration> ETCD_SNAPSHOT_RESTORE_TEST_INTERVAL = SNAPSHOTS
+            .flag("etcd-snapshot-restore-test-interval", INTERVAL)
+            .defaultValue("168h")
+            .help("Time between test restores of the newest snapshot; 0 disables them");
 
     static final Option<Boolean> ETCD_S3 = S3.flag("etcd-s3", BOOLEAN).help("Upload snapshots to S3");
     /** By the name of the {@link S3Option}, which {@code etcd-snapshot} shares. */

@@ -20,8 +20,8 @@ public final class SnapshotSettingsReader {
     }
 
     SnapshotSettings read() {
-        Path database = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server/db");
-        Path own = database.resolve("snapshots");
+        Path server = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server");
+        Path own = server.resolve("db/snapshots");
         Path directory = settings.find(ServerOptions.ETCD_SNAPSHOT_DIR)
                 .map(Path::toAbsolutePath)
                 .orElse(own);
@@ -40,7 +40,8 @@ public final class SnapshotSettingsReader {
                 settings.isOn(ServerOptions.ETCD_SNAPSHOT_COMPRESS),
                 settings.isOn(ServerOptions.ETCD_S3),
                 s3(),
-                database);
+                server,
+                settings.get(ServerOptions.ETCD_SNAPSHOT_RESTORE_TEST_INTERVAL));
     }
 
     /**

@@ -17,6 +17,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.StoreContent;
 import io.kvorum.snapshots.Snapshots;
+import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedEtcd implements ServerStore {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEtcd.class);
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration DEFRAGMENTATION_LIMIT = Duration.ofMinutes(10);
 
     private final ServerConfig config;
     private final ShutdownStack parts;
@@ -81,6 +83,7 @@ public final class EmbeddedEtcd implements ServerStore {
                     config.node().name(), member, EtcdApiStartup.peerUrl(address), EtcdApiStartup.clientUrl(address));
         }
         awaitLeader();
+        store().spaceMaintenance().start(config.isAutoDefragEnabled());
         parts.started(
                 "etcd API",
                 EtcdApiStartup.start(
@@ -110,9 +113,19 @@ public final class EmbeddedEtcd implements ServerStore {
         return Objects.requireNonNull(store);
     }
 
+    /** Waits for a defragmentation, because a scheduled snapshot is not retried. Each attempt waits for the request timeout. */
     @Override
     public PointInTimeContent content() {
-        return new StoreContent(store().freeze());
+        long deadline = System.nanoTime() + DEFRAGMENTATION_LIMIT.toNanos();
+        while (true) {
+            try {
+                return new StoreContent(store().freeze());
+            } catch (StoreException.Occupied e) {
+                if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     @Override
@@ -129,6 +142,7 @@ public final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public ServerComponent snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
+        DefragmentationMetrics.register(store().spaceMaintenance().defragmenter(), metrics);
         return new Snapshots(config.snapshots(), config.node().name(), password, this::content, api, metrics);
     }
 }

@@ -285,6 +285,7 @@ public final class ExternalDatastore implements ServerStore {
         if (store() instanceof SqlStore database) {
             DatastoreMetrics.register(database, metrics);
             if (!datastore.isShared()) {
+                DefragmentationMetrics.register(database.shrinker(), metrics);
                 return new Snapshots(config.snapshots(), config.node().name(), password, this::content, api, metrics);
             }
         }

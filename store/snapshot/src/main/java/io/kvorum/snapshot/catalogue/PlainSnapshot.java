@@ -18,16 +18,25 @@ public final class PlainSnapshot implements AutoCloseable {
         this.isUnpacked = isUnpacked;
     }
 
+    /** Unpacks an archive next to it. */
     public static PlainSnapshot of(Path file) {
+        return of(file, file.resolveSibling(""));
+    }
+
+    /** Unpacks an archive into the directory. */
+    public static PlainSnapshot of(Path file, Path directory) {
         if (!file.getFileName().toString().endsWith(SnapshotName.COMPRESSED)) {
             return new PlainSnapshot(file, false);
         }
         try {
-            Path plain = file.resolveSibling(
+            Path plain = directory.resolve(
                     "." + file.getFileName() + "-" + ProcessHandle.current().pid() + CatalogueDirectory.PART);
             Files.deleteIfExists(plain);
             try {
-                ZipArchive.unpack(file, plain, Files.getFileStore(file).getUsableSpace());
+                ZipArchive.unpack(
+                        file,
+                        plain,
+                        Files.getFileStore(directory.toAbsolutePath()).getUsableSpace());
             } catch (RuntimeException e) {
                 Files.deleteIfExists(plain);
                 throw e;

@@ -1,0 +1,134 @@
+package io.kvorum.snapshots;
+
+import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshots.RestoreTestResult.Outcome;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Tests the newest snapshot once per interval, on a dedicated thread. After a failed or skipped test, it also tests the next new
+ * snapshot, so that an operator can confirm a fix.
+ */
+final class RestoreTestSchedule implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreTestSchedule.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+    /** Leaves the disk to the workloads that start with the server. */
+    private static final Duration STARTUP_DELAY = Duration.ofMinutes(10);
+    /** The test may be the reason why the previous process was killed, so it must not cause a crash loop. */
+    private static final Duration DELAY_AFTER_KILL = Duration.ofDays(1);
+    /** The minimum time between two early tests, because a script may save a snapshot every few minutes. */
+    private static final Duration RETRY_PAUSE = Duration.ofHours(1);
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Duration interval;
+    private final Parts parts;
+    private final InstantSource clock;
+    private Instant lastRetry = Instant.EPOCH;
+    private volatile boolean isClosed;
+    private volatile @Nullable Thread thread;
+
+    /** The schedule's dependencies. */
+    record Parts(RestoreTester tester, NewestSnapshot newest, SnapshotHistory history, SnapshotObserver observer) {}
+
+    /** @param interval zero disables the tests */
+    RestoreTestSchedule(Duration interval, Parts parts, InstantSource clock) {
+        this.interval = interval;
+        this.parts = parts;
+        this.clock = clock;
+    }
+
+    void start() {
+        thread = Thread.ofVirtual().name("restore-test-schedule").start(this::run);
+    }
+
+    private void run() {
+        Duration pause = parts.tester().deleteScratch() ? DELAY_AFTER_KILL : STARTUP_DELAY;
+        try {
+            while (interval.isPositive() && !isClosed) {
+                Thread.sleep(pause.compareTo(interval) < 0 ? pause : interval);
+                pause = CHECK_INTERVAL;
+                try {
+                    testIfDue();
+                } catch (RuntimeException e) {
+                    pause = RETRY_PAUSE;
+                    LOG.atWarn().setCause(e).log("failed to start a restore test");
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void testIfDue() {
+        Instant now = clock.instant();
+        Optional<RestoreTestResult> last = parts.history().restoreTest();
+        if (last.isEmpty() || hasPassed(interval, last.get().time(), now)) {
+            parts.newest().find().ifPresent(this::test);
+        } else if (last.get().outcome() != Outcome.PASSED && hasPassed(RETRY_PAUSE, lastRetry, now)) {
+            parts.newest()
+                    .find()
+                    .filter(snapshot ->
+                            !snapshot.name().text().equals(last.get().snapshot()))
+                    .ifPresent(snapshot -> {
+                        lastRetry = now;
+                        test(snapshot);
+                    });
+        }
+    }
+
+    /** Also true for a time far in the future, which a wrong clock recorded. */
+    private static boolean hasPassed(Duration duration, Instant since, Instant now) {
+        return Duration.between(since, now).abs().compareTo(duration) >= 0;
+    }
+
+    private void test(SavedSnapshot snapshot) {
+        RestoreTestResult result = parts.tester().test(snapshot);
+        boolean isPassed = result.outcome() == Outcome.PASSED;
+        // A shutdown, or the deletion of the snapshot during the test, says nothing about the snapshot.
+        if (isClosed || (!isPassed && !Files.exists(snapshot.file()))) {
+            return;
+        }
+        if (isPassed) {
+            lastRetry = Instant.EPOCH;
+        }
+        parts.history().recordRestoreTest(result);
+        parts.observer().restoreTested(snapshot, result);
+        switch (result.outcome()) {
+            case PASSED -> log(Level.INFO, "snapshot restore test passed", result);
+            case FAILED -> log(Level.ERROR, "snapshot restore test failed", result);
+            case SKIPPED -> log(Level.WARN, "snapshot restore test skipped", result);
+        }
+    }
+
+    private static void log(Level level, String message, RestoreTestResult result) {
+        LOG.atLevel(level)
+                .addKeyValue("snapshot", result.snapshot())
+                .addKeyValue("detail", result.message())
+                .log(message);
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        Thread running = thread;
+        if (running == null) {
+            return;
+        }
+        running.interrupt();
+        try {
+            if (!running.join(STOP_TIMEOUT)) {
+                LOG.atWarn().log("a restore test is still in progress at shutdown; the next start cleans it up");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
