@@ -5,6 +5,7 @@ import io.kvorum.sql.SqlStore;
 import io.kvorum.store.StoreException;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.function.ToDoubleFunction;
 
 /** Metrics of a SQL datastore, which are queried at each scrape. */
@@ -24,14 +25,27 @@ final class DatastoreMetrics {
                 store,
                 DatabaseStatus::compactionLag,
                 registry);
+        register(
+                GaugeWithCallback.builder()
+                        .name("apiserver_storage_size_bytes")
+                        .help("Size of the datastore's database on disk, in bytes.")
+                        .constLabels(Labels.of("storage_cluster_id", "etcd-0")),
+                store,
+                DatabaseStatus::sizeBytes,
+                registry);
     }
 
     private static void register(
             String name, String help, SqlStore store, ToDoubleFunction<DatabaseStatus> figure, PrometheusRegistry to) {
-        GaugeWithCallback.builder()
-                .name(name)
-                .help(help)
-                .callback(gauge -> {
+        register(GaugeWithCallback.builder().name(name).help(help), store, figure, to);
+    }
+
+    private static void register(
+            GaugeWithCallback.Builder builder,
+            SqlStore store,
+            ToDoubleFunction<DatabaseStatus> figure,
+            PrometheusRegistry to) {
+        builder.callback(gauge -> {
                     try {
                         gauge.call(figure.applyAsDouble(store.databaseStatus()));
                     } catch (StoreException e) {
