@@ -46,6 +46,7 @@ cases:
 - {case: '^apply the scale$', responses: 'request to convert CR', reason: Upstream fails with a 500., source: the recorded response}
 - {case: 'a taken health port', responses: 'failed to allocate requested HealthCheck', reason: Upstream rejects it with a 500 and Kvorum with a 422.,
   source: the recorded response}
+- {case: '^metric kubernetes_feature_enabled$', reason: Kvorum has no feature gates to set., source: docs/operating/monitoring.md}
 - {case: '^/openapi/v3/.* as protobuf$', reason: OpenAPI v3 is served only as JSON., source: docs/decisions/catalogue.md}
 
 # Workload observations, by "area/scenario: observation".

@@ -3,6 +3,7 @@ package io.kvorum.apiserver;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionChain;
+import io.kvorum.apiserver.admission.AdmissionMetrics;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.admission.policy.AdmissionPolicies;
 import io.kvorum.apiserver.admission.policy.PolicyTypeChecks;
@@ -32,12 +33,17 @@ import io.kvorum.apiserver.handle.ResourceHandler;
 import io.kvorum.apiserver.handle.TokenIssuer;
 import io.kvorum.apiserver.handle.VirtualResource;
 import io.kvorum.apiserver.http.RequestInfo;
-import io.kvorum.apiserver.http.RequestMetrics;
 import io.kvorum.apiserver.http.RequestTimeout;
 import io.kvorum.apiserver.memory.ServerMemory;
+import io.kvorum.apiserver.metrics.MetricFamilies;
+import io.kvorum.apiserver.metrics.ProcessMetrics;
+import io.kvorum.apiserver.metrics.StorageMetrics;
 import io.kvorum.apiserver.proxy.Connections;
 import io.kvorum.apiserver.proxy.ServiceBackends;
+import io.kvorum.apiserver.requestmetrics.AccessMetrics;
+import io.kvorum.apiserver.requestmetrics.RequestMetrics;
 import io.kvorum.apiserver.routing.RoutingTable;
+import io.kvorum.apiserver.watch.WatchMetrics;
 import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
@@ -54,6 +60,7 @@ import java.util.Map;
 public final class ApiServer implements Endpoint, AutoCloseable {
     private final ApiServerConfig config;
     private final ApiServerParts parts;
+    private final MetricFamilies families;
     private final Authenticator authenticator;
     private final Authorizer authorizer;
     private final Bootstrap bootstrap;
@@ -73,6 +80,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     public ApiServer(ApiServerConfig config, ApiServerParts parts) {
         this.config = config;
         this.parts = parts;
+        this.families = new MetricFamilies(parts.metrics());
         ClusterObjects objects = new RegistryObjects(parts.registry());
         this.authorizer = new Authorizer(objects, DefaultPolicy.nodeRules());
         TokenSecretUsage usage = new TokenSecretUsage(parts.registry(), parts.clock());
@@ -94,16 +102,20 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 objects, parts.registry().kinds(), new WebhookCalls(services, parts.chance()), authorizer, metrics);
         this.policies = new AdmissionPolicies(objects, parts.registry().kinds(), authorizer, metrics);
         this.policyTypes = new PolicyTypeChecks(parts.registry(), objects);
-        this.aggregatedApis = new AggregatedApis(parts.registry().kinds(), objects, services, parts.frontProxy());
+        this.aggregatedApis =
+                new AggregatedApis(parts.registry().kinds(), objects, services, parts.frontProxy(), families);
         this.fairness = new PriorityAndFairness(
                 config.limits().maxReading() + config.limits().maxMutating(),
                 config.limits().requestTimeout(),
                 objects,
                 parts.registry(),
                 parts.clock(),
-                parts.metrics());
+                families);
         this.timeLimit = new RequestTimeout(config.limits().requestTimeout());
         this.pipeline = new RequestPipeline(stages(objects), longRequests, parts.chance());
+        config.version().register(families);
+        ProcessMetrics.register(families);
+        StorageMetrics.register(families, parts.registry());
     }
 
     private RequestPipeline.Stages stages(ClusterObjects objects) {
@@ -118,23 +130,27 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 connections::connect,
                 this::requireCreation,
                 new ServerMemory(parts.registry(), config.limits().heap(), parts.metrics(), parts.clock()),
+                new WatchMetrics(families, parts.registry().kinds()),
                 reviews(authenticator, new AccessReviews(authorizer)));
         ResourceHandler resources = new ResourceHandler(
                 parts.registry(),
                 AdmissionChain.standard(
                                 objects, authorizer, parts.registry().kinds(), config.admission(), parts.chance())
                         .followedBy(policies.plugins())
-                        .followedBy(webhooks.plugins()),
+                        .followedBy(webhooks.plugins())
+                        .measuredBy(new AdmissionMetrics(families)),
                 delegates,
                 parts.clock(),
                 parts.chance());
+        RoutingTable routes = new RoutingTable(parts.registry().kinds(), aggregatedApis::at);
         return new RequestPipeline.Stages(
-                new RequestMetrics(parts.metrics(), parts.registry().kinds()),
+                new RequestMetrics(families, parts.registry().kinds(), routes),
+                new AccessMetrics(families, parts.clock()),
                 parts.audit(),
                 authenticator,
                 fairness,
                 timeLimit,
-                new RoutingTable(parts.registry().kinds(), aggregatedApis::at),
+                routes,
                 authorizer,
                 pages(),
                 connections,

@@ -14,11 +14,13 @@ import io.kvorum.apiserver.handle.ResourceHandler;
 import io.kvorum.apiserver.http.LongRunning;
 import io.kvorum.apiserver.http.ObservedExchange;
 import io.kvorum.apiserver.http.RequestInfo;
-import io.kvorum.apiserver.http.RequestMetrics;
 import io.kvorum.apiserver.http.RequestParser;
 import io.kvorum.apiserver.http.RequestTimeout;
 import io.kvorum.apiserver.http.StatusResponse;
 import io.kvorum.apiserver.proxy.Connections;
+import io.kvorum.apiserver.requestmetrics.AccessMetrics;
+import io.kvorum.apiserver.requestmetrics.RequestMeasurement;
+import io.kvorum.apiserver.requestmetrics.RequestMetrics;
 import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.routing.RoutingTable;
 import io.kvorum.http.BodyTooLarge;
@@ -40,6 +42,7 @@ final class RequestPipeline implements Endpoint {
     /** The stages, in the order in which a request passes them. */
     record Stages(
             RequestMetrics metrics,
+            AccessMetrics accessMetrics,
             Audit audit,
             Authenticator authenticator,
             PriorityAndFairness fairness,
@@ -77,30 +80,30 @@ final class RequestPipeline implements Endpoint {
             StatusResponse.send(exchange, malformed.status());
             return;
         }
-        long start = System.nanoTime();
-        stages.metrics().began(request);
+        RequestMeasurement measurement = stages.metrics().begin(request, exchange);
         try (RecordedRequest recorded = stages.audit().begin(request, exchange)) {
-            answer(request, exchange, recorded);
+            answer(request, exchange, recorded, measurement);
         } finally {
-            Duration took = Duration.ofNanos(System.nanoTime() - start);
-            stages.metrics().ended(request, exchange.status(), took);
+            long nanos = measurement.end();
             if (log.isDebugEnabled()) {
                 log.atDebug()
                         .addKeyValue("verb", request.verb())
                         .addKeyValue("path", request.path())
                         .addKeyValue("code", exchange.status())
-                        .addKeyValue("took", took)
+                        .addKeyValue("took", Duration.ofNanos(nanos))
                         .addKeyValue("from", exchange.remoteAddress())
                         .log("request completed");
             }
         }
     }
 
-    private void answer(RequestInfo request, ObservedExchange exchange, RecordedRequest recorded) throws IOException {
+    private void answer(
+            RequestInfo request, ObservedExchange exchange, RecordedRequest recorded, RequestMeasurement measurement)
+            throws IOException {
         RequestTimeout.Running clock = stages.timeLimit().start(request, exchange);
         exchange.whenUpgraded(clock::close);
         try {
-            pass(request, exchange, recorded);
+            pass(request, exchange, recorded, measurement);
             clock.close();
         } catch (BodyTooLarge e) {
             clock.close();
@@ -124,24 +127,53 @@ final class RequestPipeline implements Endpoint {
                         .log("request failed");
             }
             fail(exchange, clock.isTimedOut() ? timedOut() : ApiException.internal(String.valueOf(e.getMessage())), e);
+        } finally {
+            if (clock.isTimedOut()) {
+                measurement.timedOut();
+            }
         }
     }
 
-    private void pass(RequestInfo request, ObservedExchange exchange, RecordedRequest recorded) throws IOException {
-        Authenticated known = stages.authenticator().authenticate(request, exchange);
+    private void pass(
+            RequestInfo request, ObservedExchange exchange, RecordedRequest recorded, RequestMeasurement measurement)
+            throws IOException {
+        Authenticated known = authenticate(request, exchange);
         recorded.from(known);
         Authenticated authenticated = stages.authenticator().impersonate(known, exchange);
         recorded.as(authenticated);
-        try (var place = stages.fairness().enter(request, authenticated.caller(), exchange)) {
+        try (var place = stages.fairness().enter(authenticated, exchange)) {
             exchange.whenUpgraded(place::close);
             Route route = stages.routes().route(exchange.method(), request);
             // Also without a route, as upstream: only a caller with access to a path learns that it does not exist.
-            Authorized authorized = stages.authorizer().authorize(authenticated, exchange.query());
+            Authorized authorized = authorize(authenticated, exchange);
+            measurement.dispatched(authorized.notes());
             if (LongRunning.is(request)) {
                 longRequests.during(() -> dispatch(route, authorized, exchange, recorded));
             } else {
                 dispatch(route, authorized, exchange, recorded);
             }
+        }
+    }
+
+    private Authenticated authenticate(RequestInfo request, Exchange exchange) {
+        boolean isAuthenticated = false;
+        try {
+            Authenticated known = stages.authenticator().authenticate(request, exchange);
+            isAuthenticated = true;
+            return known;
+        } finally {
+            stages.accessMetrics().authentication(exchange, isAuthenticated);
+        }
+    }
+
+    private Authorized authorize(Authenticated authenticated, Exchange exchange) {
+        boolean isAllowed = false;
+        try {
+            Authorized authorized = stages.authorizer().authorize(authenticated, exchange.query());
+            isAllowed = true;
+            return authorized;
+        } finally {
+            stages.accessMetrics().authorization(isAllowed);
         }
     }
 

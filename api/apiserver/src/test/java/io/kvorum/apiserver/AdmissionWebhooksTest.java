@@ -218,6 +218,11 @@ class AdmissionWebhooksTest {
                         + of.formatted(
                                 "error_type=\"calling_webhook_error\",",
                                 "rejection_code=\"500\",type=\"validating\"} 1"));
+        Scrape scrape = Scrape.of(server);
+        assertThat(scrape.sum("apiserver_request_sli_duration_seconds_sum", "resource=configmaps", "verb=POST"))
+                .as("the SLI excludes the time in webhooks")
+                .isLessThan(scrape.sum(
+                        "apiserver_request_duration_seconds_sum", "resource=configmaps", "verb=POST", "dry_run="));
     }
 
     @Test

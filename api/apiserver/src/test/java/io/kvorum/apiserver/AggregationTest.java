@@ -216,6 +216,10 @@ class AggregationTest {
         awaitMessage(
                 "/apis/leaving.test/v1/things",
                 "APIService v1.leaving.test is not available: no endpoints available for service \"leaving\"");
+        Scrape scrape = Scrape.of(server);
+        assertThat(scrape.sum("apiserver_request_terminations_total", "component=aggregator", "code=503"))
+                .isPositive();
+        assertThat(scrape.series("apiserver_request_total", "code=503")).isEmpty();
     }
 
     @Test

@@ -36,6 +36,7 @@ import io.kvorum.registry.service.ServiceAllocator;
 import io.kvorum.registry.storage.ObjectFormat;
 import io.kvorum.registry.storage.ObjectReader;
 import io.kvorum.registry.storage.StoreFailures;
+import io.kvorum.registry.storage.StoreRequests;
 import io.kvorum.registry.storage.StoredValue;
 import io.kvorum.registry.storage.Transactions;
 import io.kvorum.store.Store;
@@ -43,6 +44,7 @@ import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +63,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Registry implements AutoCloseable {
     private final ServedKinds kinds;
     private final WatchCache cache;
+    private final StoreRequests storeRequests;
     private final List<String> serviceRanges;
     private final ObjectReader reader;
     private final ObjectWriter writer;
@@ -89,11 +92,12 @@ public final class Registry implements AutoCloseable {
                 new ValueReader(
                         value -> StoredValue.toJson(configuration.seal().open(value)), StoreFailures::translate),
                 type -> kinds.now().of(type).selectableFields());
-        this.reader = new ObjectReader(store, cache, configuration.seal(), clock);
+        this.storeRequests = new StoreRequests(kinds);
+        this.reader = new ObjectReader(store, cache, configuration.seal(), clock, storeRequests);
         this.ownership = new FieldOwnership(kinds);
         this.clock = clock;
         this.serviceRanges = configuration.serviceRanges();
-        Transactions transactions = new Transactions(store, cache, configuration.seal());
+        Transactions transactions = new Transactions(store, cache, configuration.seal(), storeRequests);
         ResourceQuotas quotas =
                 new ResourceQuotas(kinds, this::format, reader, transactions, configuration.seal(), clock);
         this.quotaUpkeep = new QuotaReconciler(quotas);
@@ -120,6 +124,19 @@ public final class Registry implements AutoCloseable {
     /** Returns the number of cached objects of the type; 0 before it is loaded. */
     public int sizeInMemory(ResourceType type) {
         return cache.size(type);
+    }
+
+    /** Returns the number of objects of each stored resource that is loaded. The resources have no version. */
+    public Map<GroupVersionResource, Long> objectCounts() {
+        Map<GroupVersionResource, Long> counts = new LinkedHashMap<>();
+        storeRequests
+                .byPrefix()
+                .forEach((prefix, resource) -> cache.count(prefix).ifPresent(count -> counts.put(resource, count)));
+        return counts;
+    }
+
+    public StoreRequests storeRequests() {
+        return storeRequests;
     }
 
     /** Returns the storage prefixes of the cached resources. */

@@ -7,7 +7,9 @@ import io.kvorum.apiserver.audit.Audit;
 import io.kvorum.apiserver.bootstrap.ClusterIdentity;
 import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.discovery.VersionInfo;
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
+import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
 import io.kvorum.model.Version;
@@ -74,7 +76,19 @@ public final class ApiServerFactory {
                         standard.history(),
                         seal));
         registry.start();
+        if (store instanceof EmbeddedStore embedded) {
+            exportSize(embedded);
+        }
         return registry;
+    }
+
+    private void exportSize(EmbeddedStore store) {
+        new MetricFamilies(metrics)
+                .gauge(
+                        "apiserver_storage_size_bytes",
+                        "Size of the datastore's database on disk, in bytes.",
+                        List.of("storage_cluster_id"),
+                        series -> series.call((double) store.memberStatus().sizeBytes(), "etcd-0"));
     }
 
     /**

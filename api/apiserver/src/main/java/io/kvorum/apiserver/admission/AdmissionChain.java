@@ -74,6 +74,11 @@ public final class AdmissionChain implements Admission {
         return new AdmissionChain(Stream.concat(plugins.stream(), last.stream()).toList());
     }
 
+    /** Returns this chain with metrics for it and for each plugin. */
+    public Admission measuredBy(AdmissionMetrics metrics) {
+        return new MeasuredAdmission(plugins, metrics);
+    }
+
     /** Runs the mutating plugins. As upstream, runs all of them again if a webhook changed the object. */
     @Override
     public void change(AdmissionRequest request) {

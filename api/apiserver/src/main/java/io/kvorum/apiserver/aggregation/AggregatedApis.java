@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.proxy.ServiceBackends;
 import io.kvorum.apiserver.proxy.ServiceReference;
 import io.kvorum.apiserver.proxy.ServiceReference.Proof;
@@ -47,6 +48,7 @@ public final class AggregatedApis implements AutoCloseable {
     private final ClusterObjects objects;
     private final @Nullable KeyManager frontProxy;
     private final ServiceBackends backends;
+    private final AvailabilityMetrics availability;
     /** In-process APIs; an APIService with a Service overrides them. */
     private final Map<GroupVersion, AggregatedApi> own = new ConcurrentHashMap<>();
 
@@ -55,11 +57,16 @@ public final class AggregatedApis implements AutoCloseable {
 
     /** @param frontProxy the front proxy client certificate; null for none */
     public AggregatedApis(
-            Catalogue catalogue, ClusterObjects objects, ServiceBackends backends, @Nullable KeyManager frontProxy) {
+            Catalogue catalogue,
+            ClusterObjects objects,
+            ServiceBackends backends,
+            @Nullable KeyManager frontProxy,
+            MetricFamilies metrics) {
         this.catalogue = catalogue;
         this.objects = objects;
         this.frontProxy = frontProxy;
         this.backends = backends;
+        this.availability = new AvailabilityMetrics(metrics);
     }
 
     public void start() {
@@ -151,6 +158,7 @@ public final class AggregatedApis implements AutoCloseable {
 
         @Override
         public void replaced(List<ObjectNode> all) {
+            availability.replaced(all);
             known.clear();
             all.forEach(this::put);
             serve(new ArrayList<>(known.values()));
@@ -158,12 +166,14 @@ public final class AggregatedApis implements AutoCloseable {
 
         @Override
         public void changed(ObjectNode object) {
+            availability.changed(object);
             put(object);
             serve(new ArrayList<>(known.values()));
         }
 
         @Override
         public void removed(ObjectNode object) {
+            availability.removed(object);
             known.remove(Tree.text(object, "metadata", "name"));
             serve(new ArrayList<>(known.values()));
         }

@@ -3,8 +3,10 @@ package io.kvorum.apiserver.audit;
 import io.kvorum.apiserver.http.BodyCopies;
 import io.kvorum.apiserver.http.ObservedExchange;
 import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.InstantSource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records requests according to the audit policy. Thread-safe. */
@@ -25,12 +27,16 @@ public final class Audit implements AutoCloseable {
 
     /** @throws io.kvorum.model.OperatorError if the audit log file cannot be written */
     public static Audit open(AuditArguments arguments, InstantSource clock, PrometheusRegistry metrics) {
-        return new Audit(
-                arguments.records() ? arguments.policy() : Policy.NOTHING,
-                arguments.records()
-                        ? new AuditLog(arguments.target(clock), arguments.mode(), arguments.format(), metrics)
-                        : null,
-                clock);
+        AuditLog log = arguments.records()
+                ? new AuditLog(arguments.target(clock), arguments.mode(), arguments.format(), metrics)
+                : null;
+        new MetricFamilies(metrics)
+                .counter(
+                        "apiserver_audit_event_total",
+                        "Audit events written.",
+                        List.of(),
+                        series -> series.call(log == null ? 0 : (double) log.writtenEvents()));
+        return new Audit(log == null ? Policy.NOTHING : arguments.policy(), log, clock);
     }
 
     /** Starts recording a request. Close the result after the response. */

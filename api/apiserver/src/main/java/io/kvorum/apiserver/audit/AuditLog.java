@@ -57,7 +57,7 @@ final class AuditLog implements AutoCloseable {
     /** Bounded by the byte limit. */
     private final LinkedBlockingQueue<Entry> waiting = new LinkedBlockingQueue<>();
 
-    private final Counter events;
+    private final AtomicLong events = new AtomicLong();
     private final Counter lost;
     private final AtomicLong complained = new AtomicLong(System.nanoTime() - COMPLAINT_PAUSE.toNanos());
     private final Thread writer;
@@ -68,11 +68,6 @@ final class AuditLog implements AutoCloseable {
         this.target = target;
         this.mode = mode;
         this.format = format;
-        this.events = Counter.builder()
-                .name("apiserver_audit_event_total")
-                .help("Audit events written.")
-                .labelNames("plugin")
-                .register(metrics);
         this.lost = Counter.builder()
                 .name("apiserver_audit_error_total")
                 .help("Audit events dropped because the disk was full or too slow.")
@@ -133,7 +128,7 @@ final class AuditLog implements AutoCloseable {
             byte[] line = format.line(event.complete());
             target.write(line, 0, line.length);
             entry.isWritten = true;
-            events.labelValues(PLUGIN).inc();
+            events.incrementAndGet();
             isStalled = false;
         } catch (IOException | RuntimeException e) {
             lose(e.toString());
@@ -141,6 +136,10 @@ final class AuditLog implements AutoCloseable {
             space.release(entry.bytes);
             entry.done.countDown();
         }
+    }
+
+    long writtenEvents() {
+        return events.get();
     }
 
     /** Flushes queued events, with a timeout. */

@@ -6,12 +6,10 @@ import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.aggregation.AggregatedApis;
+import io.kvorum.apiserver.metrics.MetricsResponse;
 import io.kvorum.http.Exchange;
 import io.kvorum.pki.token.ServiceAccountTokens;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -189,17 +187,10 @@ public final class NonResourceHandler {
 
     private void metrics(Exchange exchange, String page) throws IOException {
         switch (page) {
-            case "" -> metrics(exchange, metrics.scrape());
-            case "slis" -> metrics(exchange, indicators.scrape());
+            case "" -> MetricsResponse.send(exchange, metrics.scrape());
+            case "slis" -> MetricsResponse.send(exchange, indicators.scrape());
             default -> notFound(exchange);
         }
-    }
-
-    private static void metrics(Exchange exchange, MetricSnapshots figures) throws IOException {
-        PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        writer.write(text, figures);
-        exchange.respond(200, writer.getContentType(), text.toByteArray());
     }
 
     private ObjectNode paths() {

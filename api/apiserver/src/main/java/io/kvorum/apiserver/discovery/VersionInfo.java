@@ -1,6 +1,9 @@
 package io.kvorum.apiserver.discovery;
 
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import java.time.Instant;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,6 +17,39 @@ import tools.jackson.databind.node.ObjectNode;
 public record VersionInfo(String gitVersion, String gitCommit, String buildDate) {
     private static final String MAJOR = "1";
     private static final String MINOR = "36";
+
+    /** Exports the fields of {@code /version} as a metric. */
+    public void register(MetricFamilies families) {
+        List<String> fields = List.of(
+                "major",
+                "minor",
+                "gitVersion",
+                "gitCommit",
+                "gitTreeState",
+                "buildDate",
+                "goVersion",
+                "compiler",
+                "platform");
+        families.gauge(
+                "kubernetes_build_info",
+                "Version of the server, in the labels. The value is always 1.",
+                List.of(
+                        "major",
+                        "minor",
+                        "git_version",
+                        "git_commit",
+                        "git_tree_state",
+                        "build_date",
+                        "go_version",
+                        "compiler",
+                        "platform"),
+                series -> series.call(
+                        1,
+                        fields.stream()
+                                .map(json()::path)
+                                .map(JsonNode::asString)
+                                .toArray(String[]::new)));
+    }
 
     ObjectNode json() {
         return JsonNodeFactory.instance

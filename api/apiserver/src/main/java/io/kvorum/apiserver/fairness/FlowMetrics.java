@@ -1,83 +1,164 @@
 package io.kvorum.apiserver.fairness;
 
 import io.kvorum.apiserver.http.RequestInfo;
-import io.prometheus.metrics.core.metrics.Counter;
-import io.prometheus.metrics.core.metrics.Gauge;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.util.Collection;
+import io.kvorum.apiserver.metrics.Buckets;
+import io.kvorum.apiserver.metrics.Distribution;
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Counts dispatched, queued and rejected requests under upstream's metric names. Thread-safe. */
+/** Counts dispatched, queued and rejected requests under upstream's metric names. The series of a FlowSchema end with it. Thread-safe. */
 final class FlowMetrics {
     private static final List<String> READING = List.of("get", "list", "watch", "head", "options");
+    private static final List<String> LABELS = List.of("priority_level", "flow_schema");
+    private static final Buckets WAIT_SECONDS = Buckets.of(0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30);
 
-    private final Gauge inFlight;
-    private final Gauge waiting;
-    private final Counter dispatched;
-    private final Counter rejected;
+    private final Supplier<FlowConfiguration> configuration;
+    private final Map<String, Flow> bySchema = new ConcurrentHashMap<>();
+    private final AtomicInteger reading = new AtomicInteger();
+    private final AtomicInteger mutating = new AtomicInteger();
 
-    /** @param levels the current priority levels */
-    FlowMetrics(PrometheusRegistry registry, Seats seats, Supplier<Collection<LevelSettings>> levels) {
-        this.inFlight = Gauge.builder()
-                .name("apiserver_current_inflight_requests")
-                .help("Requests in flight, excluding long-running requests.")
-                .labelNames("request_kind")
-                .register(registry);
-        inFlight.initLabelValues("readOnly");
-        inFlight.initLabelValues("mutating");
-        this.waiting = Gauge.builder()
-                .name("apiserver_flowcontrol_current_inqueue_requests")
-                .help("Requests queued at their priority level.")
-                .labelNames("priority_level", "flow_schema")
-                .register(registry);
-        this.dispatched = Counter.builder()
-                .name("apiserver_flowcontrol_dispatched_requests_total")
-                .help("Requests dispatched.")
-                .labelNames("priority_level", "flow_schema")
-                .register(registry);
-        this.rejected = Counter.builder()
-                .name("apiserver_flowcontrol_rejected_requests_total")
-                .help("Requests rejected with status 429.")
-                .labelNames("priority_level", "flow_schema", "reason")
-                .register(registry);
-        GaugeWithCallback.builder()
-                .name("apiserver_flowcontrol_nominal_limit_seats")
-                .help("Nominal number of seats of each priority level.")
-                .labelNames("priority_level")
-                .callback(gauge -> levels.get()
-                        .forEach(level -> gauge.call(seats.figure(level.name(), PriorityLevel::nominal), level.name())))
-                .register(registry);
-        GaugeWithCallback.builder()
-                .name("apiserver_flowcontrol_current_executing_seats")
-                .help("Seats in use at each priority level.")
-                .labelNames("priority_level")
-                .callback(gauge -> levels.get()
-                        .forEach(level -> gauge.call(seats.figure(level.name(), PriorityLevel::inUse), level.name())))
-                .register(registry);
+    FlowMetrics(MetricFamilies families, Seats seats, Supplier<FlowConfiguration> configuration) {
+        this.configuration = configuration;
+        families.gauge(
+                "apiserver_current_inflight_requests",
+                "Requests in flight, excluding long-running requests.",
+                List.of("request_kind"),
+                series -> {
+                    series.call(reading.get(), "readOnly");
+                    series.call(mutating.get(), "mutating");
+                });
+        families.gauge(
+                "apiserver_flowcontrol_nominal_limit_seats",
+                "Nominal number of seats of each priority level.",
+                List.of("priority_level"),
+                series -> configuration
+                        .get()
+                        .levels()
+                        .keySet()
+                        .forEach(level -> series.call(seats.figure(level, PriorityLevel::nominal), level)));
+        gauge(
+                families,
+                "apiserver_flowcontrol_current_inqueue_requests",
+                "Requests queued at their priority level.",
+                flow -> flow.queued);
+        gauge(
+                families,
+                "apiserver_flowcontrol_current_executing_requests",
+                "Requests that hold seats at their priority level.",
+                flow -> flow.executing);
+        gauge(families, "apiserver_flowcontrol_current_executing_seats", "Seats in use.", flow -> flow.seats);
+        registerTotals(families);
     }
 
-    void began(RequestInfo request, FlowConfiguration.Match match) {
-        inFlight.labelValues(kind(request)).inc();
-        dispatched.labelValues(match.level().name(), match.schema().name()).inc();
+    private void gauge(MetricFamilies families, String name, String help, Function<Flow, AtomicInteger> value) {
+        families.gauge(
+                name,
+                help,
+                LABELS,
+                series ->
+                        current().forEach(flow -> series.call(value.apply(flow).get(), flow.level, flow.schema)));
     }
 
-    void ended(RequestInfo request) {
-        inFlight.labelValues(kind(request)).dec();
+    private void registerTotals(MetricFamilies families) {
+        families.counter(
+                "apiserver_flowcontrol_dispatched_requests_total",
+                "Requests dispatched.",
+                LABELS,
+                series ->
+                        current().forEach(flow -> series.call(flow.dispatched.doubleValue(), flow.level, flow.schema)));
+        families.counter(
+                "apiserver_flowcontrol_rejected_requests_total",
+                "Requests rejected with status 429.",
+                List.of("priority_level", "flow_schema", "reason"),
+                series -> current()
+                        .forEach(flow -> flow.rejected.forEach(
+                                (reason, count) -> series.call(count.doubleValue(), flow.level, flow.schema, reason))));
+        families.histogram(
+                "apiserver_flowcontrol_request_wait_duration_seconds",
+                "Time that requests waited for seats, by whether they were then executed.",
+                List.of("priority_level", "flow_schema", "execute"),
+                series -> current().forEach(flow -> {
+                    series.call(flow.waitUntilSeated, flow.level, flow.schema, "true");
+                    series.call(flow.waitUntilRejected, flow.level, flow.schema, "false");
+                }));
     }
 
-    private static String kind(RequestInfo request) {
-        return READING.contains(request.verb()) ? "readOnly" : "mutating";
+    Flow of(FlowConfiguration.Match match) {
+        String level = match.level().name();
+        Flow known = bySchema.get(match.schema().name());
+        if (known != null && known.level.equals(level)) {
+            return known;
+        }
+        dropRemoved();
+        return bySchema.compute(
+                match.schema().name(),
+                (schema, other) -> other != null && other.level.equals(level) ? other : new Flow(level, schema));
     }
 
-    /** @param change the change in the number of queued requests, such as -1 */
-    void waiting(FlowConfiguration.Match match, int change) {
-        waiting.labelValues(match.level().name(), match.schema().name()).inc(change);
+    private List<Flow> current() {
+        dropRemoved();
+        return List.copyOf(bySchema.values());
     }
 
-    void rejected(FlowConfiguration.Match match, String reason) {
-        rejected.labelValues(match.level().name(), match.schema().name(), reason)
-                .inc();
+    private void dropRemoved() {
+        Set<String> names =
+                configuration.get().schemas().stream().map(FlowSchema::name).collect(Collectors.toSet());
+        bySchema.keySet().retainAll(names);
+    }
+
+    /** The series of one FlowSchema. */
+    final class Flow {
+        private final String level;
+        private final String schema;
+        private final AtomicInteger queued = new AtomicInteger();
+        private final AtomicInteger executing = new AtomicInteger();
+        private final AtomicInteger seats = new AtomicInteger();
+        private final AtomicLong dispatched = new AtomicLong();
+        private final Map<String, Long> rejected = new ConcurrentHashMap<>();
+        private final Distribution waitUntilSeated = new Distribution(WAIT_SECONDS);
+        private final Distribution waitUntilRejected = new Distribution(WAIT_SECONDS);
+
+        private Flow(String level, String schema) {
+            this.level = level;
+            this.schema = schema;
+        }
+
+        void enqueued() {
+            queued.incrementAndGet();
+        }
+
+        void dequeued(boolean isSeated, long waitedNanos) {
+            queued.decrementAndGet();
+            (isSeated ? waitUntilSeated : waitUntilRejected).observeNanos(waitedNanos);
+        }
+
+        void rejected(String reason) {
+            rejected.merge(reason, 1L, Long::sum);
+        }
+
+        void began(RequestInfo request, int taken) {
+            dispatched.incrementAndGet();
+            executing.incrementAndGet();
+            seats.addAndGet(taken);
+            inFlight(request).incrementAndGet();
+        }
+
+        void ended(RequestInfo request, int released) {
+            executing.decrementAndGet();
+            seats.addAndGet(-released);
+            inFlight(request).decrementAndGet();
+        }
+
+        private AtomicInteger inFlight(RequestInfo request) {
+            return READING.contains(request.verb()) ? reading : mutating;
+        }
     }
 }

@@ -1,14 +1,14 @@
 package io.kvorum.apiserver.fairness;
 
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apiserver.authn.Caller;
+import io.kvorum.apiserver.authn.Authenticated;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.fairness.WaitingRequests.Ticket;
 import io.kvorum.apiserver.http.LongRunning;
 import io.kvorum.apiserver.http.ObservedExchange;
 import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.registry.Registry;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,14 +32,13 @@ public final class PriorityAndFairness implements AutoCloseable {
             ClusterObjects objects,
             Registry registry,
             InstantSource clock,
-            PrometheusRegistry metrics) {
+            MetricFamilies metrics) {
         this.seats = new Seats(places);
         this.timeout = requestTimeout.dividedBy(4);
         this.cost = new RequestCost(registry);
         this.upkeep = new FlowControlReconciler(registry, clock);
         this.feed = new FlowConfigurationWatcher(objects, seats, upkeep::wake);
-        this.metrics =
-                new FlowMetrics(metrics, seats, () -> feed.current().levels().values());
+        this.metrics = new FlowMetrics(metrics, seats, feed::current);
     }
 
     /** Starts watching the flow control objects and reconciling the default ones. */
@@ -66,16 +65,17 @@ public final class PriorityAndFairness implements AutoCloseable {
      *
      * @throws ApiException 429 if no seat is available
      */
-    public Place enter(RequestInfo request, Caller caller, ObservedExchange exchange) {
+    public Place enter(Authenticated authenticated, ObservedExchange exchange) {
+        RequestInfo request = authenticated.request();
         boolean isWatch = request.verb().equals("watch");
         if (LongRunning.is(request) && !isWatch) {
             return () -> {};
         }
-        FlowConfiguration.Match match = feed.current().match(request, caller);
+        FlowConfiguration.Match match = feed.current().match(request, authenticated.caller());
         tell(exchange, match);
         Place place = match.level().isExempt()
-                ? began(request, match, () -> {})
-                : seated(request, match, match.schema().flow(request, caller), exchange);
+                ? began(request, metrics.of(match), 1, () -> {})
+                : seated(authenticated, match, exchange);
         if (isWatch) {
             exchange.whenFlushed(place::close);
         }
@@ -91,36 +91,44 @@ public final class PriorityAndFairness implements AutoCloseable {
         }
     }
 
-    private Place seated(RequestInfo request, FlowConfiguration.Match match, String flow, ObservedExchange exchange) {
+    private Place seated(Authenticated authenticated, FlowConfiguration.Match match, ObservedExchange exchange) {
+        RequestInfo request = authenticated.request();
         LevelSettings level = match.level();
         int nominal = seats.figure(level.name(), PriorityLevel::nominal);
-        Ticket ticket = new Ticket(flow, cost.seats(request, exchange.query(), nominal));
-        metrics.waiting(match, 1);
+        Ticket ticket = new Ticket(
+                match.schema().flow(request, authenticated.caller()), cost.seats(request, exchange.query(), nominal));
+        FlowMetrics.Flow flow = metrics.of(match);
+        long start = System.nanoTime();
+        Place place = null;
+        flow.enqueued();
         try {
-            return switch (seats.take(level, ticket, timeout)) {
-                case SEATED -> began(request, match, () -> seats.release(level, ticket));
-                case FULL -> throw rejected(match, level.maxWaiting() == 0 ? "concurrency-limit" : "queue-full");
-                case TIMED_OUT -> throw rejected(match, "time-out");
+            place = switch (seats.take(level, ticket, timeout)) {
+                case SEATED -> began(request, flow, ticket.seats(), () -> seats.release(level, ticket));
+                case FULL -> throw rejected(level, flow, level.maxWaiting() == 0 ? "concurrency-limit" : "queue-full");
+                case TIMED_OUT -> throw rejected(level, flow, "time-out");
             };
+            return place;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw rejected(match, "cancelled");
+            throw rejected(level, flow, "cancelled");
         } finally {
-            metrics.waiting(match, -1);
+            long waited = System.nanoTime() - start;
+            flow.dequeued(place != null, waited);
+            authenticated.notes().addWait(waited);
         }
     }
 
-    private ApiException rejected(FlowConfiguration.Match match, String reason) {
-        metrics.rejected(match, reason);
-        return ApiException.tooManyRequests("Too many requests, please try again later.", seats.reject(match.level()));
+    private ApiException rejected(LevelSettings level, FlowMetrics.Flow flow, String reason) {
+        flow.rejected(reason);
+        return ApiException.tooManyRequests("Too many requests, please try again later.", seats.reject(level));
     }
 
-    private Place began(RequestInfo request, FlowConfiguration.Match match, Runnable release) {
-        metrics.began(request, match);
+    private static Place began(RequestInfo request, FlowMetrics.Flow flow, int taken, Runnable release) {
+        flow.began(request, taken);
         AtomicBoolean isHeld = new AtomicBoolean(true);
         return () -> {
             if (isHeld.getAndSet(false)) {
-                metrics.ended(request);
+                flow.ended(request, taken);
                 release.run();
             }
         };

@@ -34,10 +34,6 @@ final class PriorityLevel {
         return nominal;
     }
 
-    int inUse() {
-        return inUse;
-    }
-
     WaitingRequests waiting() {
         return waiting;
     }

@@ -1,6 +1,7 @@
 package io.kvorum.apiserver.handle;
 
 import io.kvorum.apiserver.memory.ServerMemory;
+import io.kvorum.apiserver.watch.WatchMetrics;
 import java.util.Map;
 
 /**
@@ -13,6 +14,7 @@ public record Delegates(
         ConnectHandler connections,
         CreateAuthorizer creating,
         ServerMemory memory,
+        WatchMetrics watchMetrics,
         Map<String, VirtualResource> virtual) {
     public Delegates {
         virtual = Map.copyOf(virtual);

@@ -40,6 +40,7 @@ final class RequestAdmission implements WriteAdmission {
             call.admission().change(request(object, old, fresh));
         } finally {
             fresh.auditNotes().forEach(call.request().notes()::annotate);
+            call.request().notes().addWait(fresh.takeWebhookNanos());
             call.warn(fresh.warnings());
         }
     }
@@ -54,6 +55,7 @@ final class RequestAdmission implements WriteAdmission {
             call.admission().check(request);
         } finally {
             shared.auditNotes().forEach(call.request().notes()::annotate);
+            call.request().notes().addWait(shared.takeWebhookNanos());
             call.warn(shared.warnings());
         }
     }

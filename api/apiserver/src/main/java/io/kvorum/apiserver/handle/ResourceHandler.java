@@ -39,7 +39,7 @@ public final class ResourceHandler {
         this.bodies = new RequestDecoder(registry.kinds());
         Tables tables = new Tables(clock);
         this.answers = new ResponseWriter(registry, tables, clock);
-        WatchResponder watches = new WatchResponder(registry, chance);
+        WatchResponder watches = new WatchResponder(registry, delegates.watchMetrics(), chance);
         this.reading = new ReadHandler(registry, answers, tables, watches);
         this.writing = new WriteHandler(registry, bodies, new Patches(registry), answers, delegates.creating());
         this.components = new ComponentStatuses(registry, answers);

@@ -3,7 +3,6 @@ package io.kvorum.apiserver.http;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.QueryParameters;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +19,7 @@ public final class ObservedExchange implements Exchange {
     private final List<Runnable> uponAnswer = new ArrayList<>(1);
     private final List<Runnable> uponFlush = new ArrayList<>(1);
     private int status;
+    private long responseBytes;
     private BodyCopies.@Nullable Copy sent;
     private BodyCopies.@Nullable Copy answered;
     private IntPredicate copiedAnswers = any -> false;
@@ -31,6 +31,11 @@ public final class ObservedExchange implements Exchange {
     /** Returns the response status, or 0 if none has been sent. */
     public int status() {
         return status;
+    }
+
+    /** Returns the number of bytes written to the response body so far. */
+    public long responseBytes() {
+        return responseBytes;
     }
 
     /** Registers an action to run before a protocol upgrade, after which the connection may stay open for hours. */
@@ -65,7 +70,7 @@ public final class ObservedExchange implements Exchange {
         status = newStatus;
         uponAnswer.forEach(Runnable::run);
         OutputStream copied = answered != null && copiedAnswers.test(newStatus) ? answered.of(out) : out;
-        return uponFlush.isEmpty() ? copied : new ObservedStream(copied);
+        return new ObservedStream(copied);
     }
 
     @Override
@@ -132,15 +137,24 @@ public final class ObservedExchange implements Exchange {
         return inner.isCommitted();
     }
 
-    /** The response stream; reports when its first bytes are sent. */
-    private final class ObservedStream extends FilterOutputStream {
-        ObservedStream(OutputStream inner) {
-            super(inner);
+    /** The response stream; counts its bytes and reports when the first ones are sent. */
+    private final class ObservedStream extends OutputStream {
+        private final OutputStream out;
+
+        ObservedStream(OutputStream out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            out.write(value);
+            responseBytes++;
         }
 
         @Override
         public void write(byte[] bytes, int start, int length) throws IOException {
             out.write(bytes, start, length);
+            responseBytes += length;
         }
 
         @Override
@@ -148,6 +162,11 @@ public final class ObservedExchange implements Exchange {
             out.flush();
             uponFlush.forEach(Runnable::run);
             uponFlush.clear();
+        }
+
+        @Override
+        public void close() throws IOException {
+            out.close();
         }
     }
 }

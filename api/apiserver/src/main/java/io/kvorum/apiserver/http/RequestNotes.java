@@ -4,10 +4,11 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Facts that the stages collect about a request for auditing and logging. Used by the request's thread. */
+/** Facts that the stages collect about a request for auditing, logging and metrics. Used by the request's thread. */
 public final class RequestNotes {
     private final SortedMap<String, String> annotations = new TreeMap<>();
     private String objectName = "";
+    private long waitedNanos;
 
     /** @param key the annotation key, such as {@code authorization.k8s.io/decision}; a later value replaces an earlier one */
     public void annotate(String key, String value) {
@@ -26,5 +27,14 @@ public final class RequestNotes {
     /** Empty if not recorded. */
     public String objectName() {
         return objectName;
+    }
+
+    /** Adds time in a flow control queue or an admission webhook, which does not count towards the server's latency objective. */
+    public void addWait(long nanos) {
+        waitedNanos += nanos;
+    }
+
+    public long waitedNanos() {
+        return waitedNanos;
     }
 }

@@ -1,4 +1,4 @@
-/** The first request stage: request parsing, timeouts, metrics and Status responses. */
+/** The first request stage: request parsing, timeouts and Status responses. */
 @NullMarked
 package io.kvorum.apiserver.http;
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,11 @@ public final class WatchResponder {
     private static final Duration SHORTEST = Duration.ofMinutes(30);
 
     private final Registry registry;
+    private final WatchMetrics metrics;
     private final RandomGenerator chance;
 
-    public WatchResponder(Registry registry, RandomGenerator chance) {
+    public WatchResponder(Registry registry, WatchMetrics metrics, RandomGenerator chance) {
+        this.metrics = metrics;
         this.registry = registry;
         this.chance = chance;
     }
@@ -57,10 +60,11 @@ public final class WatchResponder {
         boolean isConverted = format.isConvertedElsewhere() && !encoding.isOfMetadata();
         EventWriter writer = writer(format, encoding);
         ObjectFormat converter = isConverted ? format : null;
+        LongAdder sent = metrics.eventsOf(type);
         if (!registry.awaitVersion(options.resourceVersion(), Duration.ZERO)) {
             try (EventStream out = open(exchange, writer)) {
                 out.flush();
-                awaitWatch(type, options, deadline, out, watch -> new Stream(watch, terms, converter, out));
+                awaitWatch(type, options, deadline, out, watch -> new Stream(watch, terms, converter, out, sent));
             }
             return;
         }
@@ -77,7 +81,7 @@ public final class WatchResponder {
             return;
         }
         try (EventStream out = open(exchange, writer)) {
-            new Stream(watch, terms, converter, out).run(deadline);
+            new Stream(watch, terms, converter, out, sent).run(deadline);
         }
     }
 
@@ -130,13 +134,15 @@ public final class WatchResponder {
         private final Terms terms;
         private final @Nullable ObjectFormat converter;
         private final EventStream out;
+        private final LongAdder sent;
 
         /** @param converter null if no conversion webhook is needed */
-        Stream(ObjectWatch watch, Terms terms, @Nullable ObjectFormat converter, EventStream out) {
+        Stream(ObjectWatch watch, Terms terms, @Nullable ObjectFormat converter, EventStream out, LongAdder sent) {
             this.converter = converter;
             this.watch = watch;
             this.terms = terms;
             this.out = out;
+            this.sent = sent;
         }
 
         void run(long deadline) throws IOException {
@@ -189,6 +195,7 @@ public final class WatchResponder {
                     out.event(event.showing(converted == null ? event.object() : converted.get(i)));
                 }
             }
+            sent.add(events.size());
         }
     }
 }

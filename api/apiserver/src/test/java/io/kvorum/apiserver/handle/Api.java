@@ -9,8 +9,10 @@ import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestParser;
 import io.kvorum.apiserver.memory.Heap;
 import io.kvorum.apiserver.memory.ServerMemory;
+import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.routing.RoutingTable;
+import io.kvorum.apiserver.watch.WatchMetrics;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.http.Exchange;
@@ -67,6 +69,7 @@ final class Api implements AutoCloseable {
                         ("connected to " + target.at("/metadata/name").stringValue()).getBytes(StandardCharsets.UTF_8)),
                 request -> {},
                 new ServerMemory(registry, Heap.OF_PROCESS, new PrometheusRegistry(), clock),
+                new WatchMetrics(new MetricFamilies(new PrometheusRegistry()), registry.kinds()),
                 Map.of("selfsubjectreviews.authentication.k8s.io", (request, question) -> {
                     question.putObject("status").put("user", request.caller().user());
                     return question;

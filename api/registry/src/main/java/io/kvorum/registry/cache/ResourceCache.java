@@ -271,6 +271,10 @@ final class ResourceCache {
         return locked(() -> phase == Phase.READY ? stateAt(upTo) : null);
     }
 
+    boolean isReady() {
+        return locked(() -> phase == Phase.READY);
+    }
+
     private ObjectSnapshot stateAt(Revision upTo) {
         return objects.snapshot(later(newest, upTo));
     }

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -223,6 +224,14 @@ public final class WatchCache implements AutoCloseable {
     public int size(ResourceType type) {
         ResourceCache known = caches.get(Key.of(type.storagePrefix()).bytes());
         return known == null ? 0 : (int) known.usage().objects();
+    }
+
+    /** Returns the number of objects under a resource's prefix; empty until they are loaded. */
+    public OptionalLong count(Bytes prefix) {
+        ResourceCache known = caches.get(prefix);
+        return known == null || !known.isReady()
+                ? OptionalLong.empty()
+                : OptionalLong.of(known.usage().objects());
     }
 
     /** Returns the storage prefixes of the cached resources. */

@@ -56,12 +56,15 @@ public final class ObjectReader {
     private final WatchCache cache;
     private final ValueEncryption seal;
     private final InstantSource clock;
+    private final StoreRequests requests;
 
-    public ObjectReader(Store store, WatchCache cache, ValueEncryption seal, InstantSource clock) {
+    public ObjectReader(
+            Store store, WatchCache cache, ValueEncryption seal, InstantSource clock, StoreRequests requests) {
         this.store = store;
         this.cache = cache;
         this.seal = seal;
         this.clock = clock;
+        this.requests = requests;
     }
 
     public String outageReason() {
@@ -71,7 +74,7 @@ public final class ObjectReader {
     public LookupResult seek(ObjectPath path, String resourceVersion) {
         Instant staleSince = null;
         if (resourceVersion.isEmpty()) {
-            staleSince = catchUp().staleSince();
+            staleSince = catchUp(StoreRequests.Operation.GET, path.key()).staleSince();
         } else if (!resourceVersion.equals("0")) {
             cache.await(revision(resourceVersion), TIMEOUT);
         }
@@ -101,14 +104,18 @@ public final class ObjectReader {
     /** The revision for a most-recent read. {@code staleSince} is set when there is no quorum. */
     private record Present(Revision revision, @Nullable Instant staleSince) {}
 
-    private Present catchUp() {
+    private Present catchUp(ResourceType type) {
+        return catchUp(StoreRequests.Operation.LIST, Key.of(type.storagePrefix()));
+    }
+
+    private Present catchUp(StoreRequests.Operation operation, Key key) {
         if (store.leaderlessSince()
                 .filter(since -> since.plus(ELECTION).isBefore(clock.instant()))
                 .isPresent()) {
             return stale();
         }
         try {
-            return new Present(store.readBarrier(TIMEOUT), null);
+            return new Present(requests.timed(operation, key, () -> store.readBarrier(TIMEOUT)), null);
         } catch (StoreException.NoQuorum e) {
             return stale();
         }
@@ -141,7 +148,7 @@ public final class ObjectReader {
         }
         Instant staleSince = null;
         if (version.isEmpty()) {
-            Present present = catchUp();
+            Present present = catchUp(type);
             staleSince = present.staleSince();
             cache.await(present.revision(), CACHE_LAG);
         } else if (!isAnything) {
@@ -269,7 +276,7 @@ public final class ObjectReader {
             throw ApiException.badRequest("specifying resource version is not allowed when using continue");
         }
         KeyRange range = range(type, options.namespace());
-        Present present = catchUp();
+        Present present = catchUp(type);
         Revision at =
                 token.revision() == ContinueToken.NOW ? store.status().revision() : new Revision(token.revision());
         Bytes start = token.startUnder(range.start());
@@ -301,8 +308,10 @@ public final class ObjectReader {
     private ObjectList fromStore(
             ResourceType type, ListOptions options, Revision at, Bytes start, @Nullable Instant staleSince) {
         KeyRange range = range(type, options.namespace());
-        HistoricalList list =
-                cache.listAt(type, new KeyRange(start, range.end()), at, options.selection(), options.limit());
+        HistoricalList list = requests.timed(
+                StoreRequests.Operation.LIST,
+                Key.of(type.storagePrefix()),
+                () -> cache.listAt(type, new KeyRange(start, range.end()), at, options.selection(), options.limit()));
         List<String> unreadable = paths(type, list.unreadable());
         Key last = list.last();
         if (last == null) {
@@ -337,7 +346,7 @@ public final class ObjectReader {
         String version = options.resourceVersion();
         boolean isOpen = version.isEmpty() || version.equals("0");
         if (version.isEmpty()) {
-            cache.await(catchUp().revision(), CACHE_LAG);
+            cache.await(catchUp(type).revision(), CACHE_LAG);
         } else if (!isOpen) {
             cache.await(revision(version), TIMEOUT);
         }

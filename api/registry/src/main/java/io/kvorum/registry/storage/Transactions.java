@@ -29,11 +29,13 @@ public final class Transactions {
     private final Store store;
     private final WatchCache cache;
     private final ValueEncryption seal;
+    private final StoreRequests requests;
 
-    public Transactions(Store store, WatchCache cache, ValueEncryption seal) {
+    public Transactions(Store store, WatchCache cache, ValueEncryption seal, StoreRequests requests) {
         this.cache = cache;
         this.store = store;
         this.seal = seal;
+        this.requests = requests;
     }
 
     /** Result of a conditional write. */
@@ -55,6 +57,13 @@ public final class Transactions {
         public Write with(Reservation more) {
             return new Write(key, expected, value, reservation.and(more));
         }
+
+        private StoreRequests.Operation operation() {
+            if (value == null) {
+                return StoreRequests.Operation.DELETE;
+            }
+            return expected.equals(Revision.ZERO) ? StoreRequests.Operation.CREATE : StoreRequests.Operation.UPDATE;
+        }
     }
 
     public @Nullable StoredObject read(Key key, Consistency consistency) {
@@ -62,7 +71,10 @@ public final class Transactions {
         if (cached != null) {
             return cached;
         }
-        List<KeyValue> items = store.range(new Operation.Range(KeyRange.single(key)), consistency)
+        List<KeyValue> items = requests.timed(
+                        StoreRequests.Operation.GET,
+                        key,
+                        () -> store.range(new Operation.Range(KeyRange.single(key)), consistency))
                 .answer()
                 .items();
         return items.isEmpty() ? null : stored(items.getFirst());
@@ -102,7 +114,8 @@ public final class Transactions {
                         : new Operation.Put(write.key, sealed.value()));
         success.addAll(write.reservation.writes());
         List<Operation> failure = List.of(new Operation.Range(KeyRange.single(write.key)));
-        var answered = store.txn(new Operation.Txn(compares, success, failure), fence);
+        var answered = requests.timed(
+                write.operation(), write.key, () -> store.txn(new Operation.Txn(compares, success, failure), fence));
         if (answered.answer().succeeded()) {
             return new Outcome.Written(answered.revision());
         }

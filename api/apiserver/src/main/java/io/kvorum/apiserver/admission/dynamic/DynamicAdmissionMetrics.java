@@ -1,6 +1,10 @@
 package io.kvorum.apiserver.admission.dynamic;
 
 import io.kvorum.apiserver.admission.request.AdmissionRequest.Operation;
+import io.kvorum.apiserver.metrics.RecentSeries;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -12,50 +16,50 @@ public final class DynamicAdmissionMetrics {
     /** A webhook may return any code. */
     private static final int HIGHEST_CODE = 600;
 
-    private final Counter calls;
-    private final Histogram callDuration;
+    private final RecentSeries<CounterDataPoint> calls;
+    private final RecentSeries<DistributionDataPoint> callDuration;
     /** Gauges, because the library appends {@code _total} to the name of a counter. */
-    private final Gauge rejections;
+    private final RecentSeries<GaugeDataPoint> rejections;
 
-    private final Gauge failedOpen;
-    private final Counter checks;
-    private final Histogram checkDuration;
+    private final RecentSeries<GaugeDataPoint> failedOpen;
+    private final RecentSeries<CounterDataPoint> checks;
+    private final RecentSeries<DistributionDataPoint> checkDuration;
 
     public DynamicAdmissionMetrics(PrometheusRegistry registry) {
-        this.calls = Counter.builder()
+        this.calls = new RecentSeries<>(Counter.builder()
                 .name("apiserver_admission_webhook_request_total")
                 .help("Admission webhook calls, by response code.")
                 .labelNames("name", "type", "operation", "code", "rejected")
-                .register(registry);
-        this.callDuration = Histogram.builder()
+                .register(registry));
+        this.callDuration = new RecentSeries<>(Histogram.builder()
                 .name("apiserver_admission_webhook_admission_duration_seconds")
                 .help("Duration of admission webhook calls.")
                 .labelNames("name", "type", "operation", "rejected")
                 .classicOnly()
                 .classicUpperBounds(0.005, 0.025, 0.1, 0.5, 1, 2.5, 10, 25)
-                .register(registry);
-        this.rejections = Gauge.builder()
+                .register(registry));
+        this.rejections = new RecentSeries<>(Gauge.builder()
                 .name("apiserver_admission_webhook_rejection_count")
                 .help("Requests rejected by an admission webhook or because it failed.")
                 .labelNames("name", "type", "operation", "error_type", "rejection_code")
-                .register(registry);
-        this.failedOpen = Gauge.builder()
+                .register(registry));
+        this.failedOpen = new RecentSeries<>(Gauge.builder()
                 .name("apiserver_admission_webhook_fail_open_count")
                 .help("Requests admitted although an admission webhook failed (failurePolicy Ignore).")
                 .labelNames("name", "type")
-                .register(registry);
-        this.checks = Counter.builder()
+                .register(registry));
+        this.checks = new RecentSeries<>(Counter.builder()
                 .name("apiserver_validating_admission_policy_check_total")
                 .help("Admission policy validations that failed, by enforcement action.")
                 .labelNames("policy", "policy_binding", "error_type", "enforcement_action")
-                .register(registry);
-        this.checkDuration = Histogram.builder()
+                .register(registry));
+        this.checkDuration = new RecentSeries<>(Histogram.builder()
                 .name("apiserver_validating_admission_policy_check_duration_seconds")
                 .help("Duration of admission policy validations that failed.")
                 .labelNames("policy", "policy_binding", "error_type", "enforcement_action")
                 .classicOnly()
                 .classicUpperBounds(0.0000005, 0.001, 0.01, 0.1, 1)
-                .register(registry);
+                .register(registry));
     }
 
     /** The webhook type, as a metric label. */

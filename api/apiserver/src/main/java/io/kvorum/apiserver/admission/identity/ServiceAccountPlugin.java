@@ -39,6 +39,11 @@ public final class ServiceAccountPlugin implements AdmissionPlugin {
     }
 
     @Override
+    public String name() {
+        return "ServiceAccount";
+    }
+
+    @Override
     public void change(AdmissionRequest request) {
         if (!AdmissionRequests.isNew(request, KnownResources.PODS) || isMirror(AdmissionRequests.object(request))) {
             return;

@@ -62,6 +62,11 @@ public final class DefaultClass implements AdmissionPlugin {
                 List.of("ingressclass.kubernetes.io/is-default-class"));
     }
 
+    @Override
+    public String name() {
+        return resource.equals(INGRESSES) ? "DefaultIngressClass" : "DefaultStorageClass";
+    }
+
     /** Sets the default class. An explicitly empty class name means no class and is kept. */
     @Override
     public void change(AdmissionRequest request) {

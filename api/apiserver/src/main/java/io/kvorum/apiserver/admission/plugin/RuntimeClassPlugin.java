@@ -24,6 +24,11 @@ public final class RuntimeClassPlugin implements AdmissionPlugin {
     }
 
     @Override
+    public String name() {
+        return "RuntimeClass";
+    }
+
+    @Override
     public void change(AdmissionRequest request) {
         if (!AdmissionRequests.isNew(request, KnownResources.PODS)) {
             return;

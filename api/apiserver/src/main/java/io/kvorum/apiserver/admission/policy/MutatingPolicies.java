@@ -34,6 +34,11 @@ final class MutatingPolicies implements AdmissionPlugin {
     }
 
     @Override
+    public String name() {
+        return "MutatingAdmissionPolicy";
+    }
+
+    @Override
     public void change(AdmissionRequest request) {
         if (request.object() != null) {
             policies.each(request, this::ask);

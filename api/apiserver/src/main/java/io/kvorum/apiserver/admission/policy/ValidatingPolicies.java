@@ -30,6 +30,11 @@ final class ValidatingPolicies implements AdmissionPlugin {
     }
 
     @Override
+    public String name() {
+        return "ValidatingAdmissionPolicy";
+    }
+
+    @Override
     public void check(AdmissionRequest request) {
         ValidationFailures findings = new ValidationFailures(request.context(), metrics);
         try {

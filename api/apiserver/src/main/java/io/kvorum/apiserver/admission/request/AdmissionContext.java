@@ -31,6 +31,7 @@ public final class AdmissionContext {
     private final Reinvocation reinvocation = new Reinvocation();
     private final ObjectVersions objectVersions = new ObjectVersions();
     private final ObjectVersions oldVersions = new ObjectVersions();
+    private long webhookNanos;
 
     /**
      * @param id the request's Audit-ID
@@ -78,6 +79,17 @@ public final class AdmissionContext {
 
     public List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    public void addWebhookTime(long nanos) {
+        webhookNanos += nanos;
+    }
+
+    /** Returns the time spent in webhooks since the previous call. */
+    public long takeWebhookNanos() {
+        long nanos = webhookNanos;
+        webhookNanos = 0;
+        return nanos;
     }
 
     /** Adds an audit annotation. */

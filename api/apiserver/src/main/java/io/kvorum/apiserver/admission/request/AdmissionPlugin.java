@@ -7,6 +7,16 @@ import java.util.List;
  * AdmissionRequest#context()}. Thread-safe.
  */
 public interface AdmissionPlugin {
+    /** Returns the name in metrics, which is upstream's if upstream has this plugin. */
+    default String name() {
+        return getClass().getSimpleName();
+    }
+
+    /** Returns true if the plugin's time is spent in other servers. */
+    default boolean callsWebhooks() {
+        return false;
+    }
+
     /** May mutate the request's object in place. Rejections here take precedence over validation errors. */
     default void change(AdmissionRequest request) {}
 

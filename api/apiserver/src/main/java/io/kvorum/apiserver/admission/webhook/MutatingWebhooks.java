@@ -27,6 +27,16 @@ final class MutatingWebhooks implements AdmissionPlugin {
     }
 
     @Override
+    public String name() {
+        return "MutatingAdmissionWebhook";
+    }
+
+    @Override
+    public boolean callsWebhooks() {
+        return true;
+    }
+
+    @Override
     public void change(AdmissionRequest request) {
         List<Webhook> webhooks = concerned.by(request);
         if (webhooks.isEmpty()) {

@@ -29,6 +29,16 @@ final class ValidatingWebhooks implements AdmissionPlugin {
     }
 
     @Override
+    public String name() {
+        return "ValidatingAdmissionWebhook";
+    }
+
+    @Override
+    public boolean callsWebhooks() {
+        return true;
+    }
+
+    @Override
     public void check(AdmissionRequest request) {
         List<Webhook> webhooks = concerned.by(request);
         if (webhooks.isEmpty()) {

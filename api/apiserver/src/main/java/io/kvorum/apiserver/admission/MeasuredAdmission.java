@@ -1,0 +1,80 @@
+package io.kvorum.apiserver.admission;
+
+import io.kvorum.apiserver.admission.AdmissionMetrics.Phase;
+import io.kvorum.apiserver.admission.AdmissionMetrics.Timer;
+import io.kvorum.apiserver.admission.request.Admission;
+import io.kvorum.apiserver.admission.request.AdmissionPlugin;
+import io.kvorum.apiserver.admission.request.AdmissionRequest;
+import java.util.List;
+
+/** An admission chain that records its duration and that of each plugin. Thread-safe. */
+final class MeasuredAdmission implements Admission {
+    private final AdmissionChain chain;
+    private final Timer timer;
+
+    MeasuredAdmission(List<AdmissionPlugin> plugins, AdmissionMetrics metrics) {
+        this.chain = new AdmissionChain(plugins.stream()
+                .<AdmissionPlugin>map(plugin -> new MeasuredPlugin(plugin, metrics.plugin(plugin.name())))
+                .toList());
+        this.timer = metrics.chain();
+    }
+
+    @Override
+    public void change(AdmissionRequest request) {
+        run(Phase.MUTATING, request);
+    }
+
+    @Override
+    public void check(AdmissionRequest request) {
+        run(Phase.VALIDATING, request);
+    }
+
+    private void run(Phase phase, AdmissionRequest request) {
+        long start = System.nanoTime();
+        boolean isRejected = true;
+        try {
+            switch (phase) {
+                case MUTATING -> chain.change(request);
+                case VALIDATING -> chain.check(request);
+            }
+            isRejected = false;
+        } finally {
+            timer.observe(phase, request.operation(), isRejected, System.nanoTime() - start);
+        }
+    }
+
+    private record MeasuredPlugin(AdmissionPlugin plugin, Timer timer) implements AdmissionPlugin {
+        @Override
+        public void change(AdmissionRequest request) {
+            run(Phase.MUTATING, request);
+        }
+
+        @Override
+        public void check(AdmissionRequest request) {
+            run(Phase.VALIDATING, request);
+        }
+
+        @Override
+        public List<String> warnings(AdmissionRequest request) {
+            return plugin.warnings(request);
+        }
+
+        private void run(Phase phase, AdmissionRequest request) {
+            long start = System.nanoTime();
+            boolean isRejected = true;
+            try {
+                switch (phase) {
+                    case MUTATING -> plugin.change(request);
+                    case VALIDATING -> plugin.check(request);
+                }
+                isRejected = false;
+            } finally {
+                long nanos = System.nanoTime() - start;
+                timer.observe(phase, request.operation(), isRejected, nanos);
+                if (plugin.callsWebhooks()) {
+                    request.context().addWebhookTime(nanos);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.kvorum.apiserver.metrics;
+
+import java.util.Arrays;
+
+/** The upper bounds of a histogram's buckets, shared by all its series. Immutable. */
+public final class Buckets {
+    /** Upstream's buckets for API and datastore requests, in seconds. */
+    public static final Buckets REQUEST_SECONDS =
+            of(0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60);
+
+    private final double[] bounds;
+
+    private Buckets(double[] bounds) {
+        this.bounds = bounds;
+    }
+
+    /** @param finite in ascending order; the bucket {@code +Inf} is added */
+    public static Buckets of(double... finite) {
+        double[] bounds = Arrays.copyOf(finite, finite.length + 1);
+        bounds[finite.length] = Double.POSITIVE_INFINITY;
+        return new Buckets(bounds);
+    }
+
+    int size() {
+        return bounds.length;
+    }
+
+    /** Searches linearly, because most values are in the first buckets. */
+    int indexOf(double value) {
+        int index = 0;
+        while (value > bounds[index]) {
+            index++;
+        }
+        return index;
+    }
+
+    double[] bounds() {
+        return bounds.clone();
+    }
+}

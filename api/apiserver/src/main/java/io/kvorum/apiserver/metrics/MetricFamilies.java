@@ -1,0 +1,77 @@
+package io.kvorum.apiserver.metrics;
+
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Registers metrics whose series are read at each scrape. The caller holds the values, so recording one needs no lookup by label values,
+ * and a series ends when the caller drops it. Thread-safe.
+ */
+public final class MetricFamilies {
+    private final PrometheusRegistry registry;
+
+    public MetricFamilies(PrometheusRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** Receives the series of a histogram during a scrape. */
+    @FunctionalInterface
+    public interface Histograms {
+        /** Omits a series without observations. */
+        void call(Distribution series, String... labelValues);
+    }
+
+    public void gauge(String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> series) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels.toArray(String[]::new))
+                .callback(series)
+                .register(registry);
+    }
+
+    /** @param name ends with {@code _total}; use a gauge for other names, because the library would append that suffix */
+    public void counter(String name, String help, List<String> labels, Consumer<CounterWithCallback.Callback> series) {
+        CounterWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels.toArray(String[]::new))
+                .callback(series)
+                .register(registry);
+    }
+
+    public void histogram(String name, String help, List<String> labels, Consumer<Histograms> series) {
+        registry.register(new HistogramFamily(name, help, labels, series));
+    }
+
+    private record HistogramFamily(String name, String help, List<String> labels, Consumer<Histograms> series)
+            implements Collector {
+        @Override
+        public MetricSnapshot collect() {
+            List<HistogramDataPointSnapshot> points = new ArrayList<>();
+            series.accept((each, values) -> {
+                if (each.count() > 0) {
+                    points.add(each.snapshot(Labels.of(labels, List.of(values))));
+                }
+            });
+            return new HistogramSnapshot(new MetricMetadata(name, help), points);
+        }
+
+        /** Lets a filtered scrape skip this family. */
+        @Override
+        @SuppressWarnings("deprecation")
+        public String getPrometheusName() {
+            return name;
+        }
+    }
+}
