@@ -119,7 +119,7 @@
 
   <properties>
     <e2e.groups/>
-    <!-- The long suites: ./dev ha, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
+    <!-- The long suites: ./dev ha, ./dev health, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
     <e2e.excluded>ha | languages | runbook | pages | traefik</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
     <!-- Test servers run for minutes and are not benchmarked. C2 would take half of their CPU time. -->
