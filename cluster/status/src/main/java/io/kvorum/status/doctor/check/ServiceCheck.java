@@ -31,6 +31,9 @@ final class ServiceCheck {
                     self,
                     "systemctl restart %1$s || journalctl -u %1$s -n 50".formatted(name)));
         }
+        if (api != null) {
+            result.require("the cluster's status", status);
+        }
         status.known()
                 .filter(known -> known.path("health").asString("").equalsIgnoreCase("unavailable"))
                 .ifPresent(known -> result.add(new Finding(
