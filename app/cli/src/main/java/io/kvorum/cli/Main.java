@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.doctor.DoctorCommand;
 import io.kvorum.cli.options.ConfiguredDefaults;
 import io.kvorum.cli.snapshot.SnapshotArguments;
 import io.kvorum.cli.snapshot.SnapshotCommand;
@@ -78,6 +79,7 @@ public final class Main implements Runnable {
         commands.put("server", ServerCommand.class);
         commands.put("agent", AgentCommand.class);
         commands.put("status", StatusCommand.class);
+        commands.put("doctor", DoctorCommand.class);
         commands.put("token", TokenCommand.class);
         commands.put("certificate", CertificateCommand.class);
         commands.put("secrets-encrypt", SecretsEncryptCommand.class);
