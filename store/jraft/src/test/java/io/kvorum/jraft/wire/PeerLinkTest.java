@@ -43,7 +43,7 @@ class PeerLinkTest {
 
             link.awaitFirst(Duration.ofSeconds(20));
 
-            assertThat(rejectionOf(link)).contains("did not answer within PT0.3S");
+            assertThat(rejectionOf(link)).contains("did not respond within PT0.3S");
             link.close();
             network.close();
         }
