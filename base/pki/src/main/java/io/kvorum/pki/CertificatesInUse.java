@@ -2,10 +2,12 @@ package io.kvorum.pki;
 
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 
 /** Tracks the leaf certificates that a process uses, so that they can be renewed while it runs. Thread-safe. */
 final class CertificatesInUse {
@@ -67,11 +69,18 @@ final class CertificatesInUse {
 
     synchronized List<Path> renewDue() {
         List<Path> renewed = new ArrayList<>();
-        kept.forEach((file, leaf) -> {
-            if (leaf.renew(clock)) {
-                renewed.add(file);
+        Queue<Kept> remaining = new ArrayDeque<>(kept.values());
+        try {
+            for (Kept leaf : kept.values()) {
+                if (leaf.renew(clock)) {
+                    renewed.add(leaf.files.certificateFile());
+                }
+                remaining.remove();
             }
-        });
+        } finally {
+            // A failure also prevents the renewal of all later certificates.
+            remaining.forEach(leaf -> leaf.shownBy.forEach(ReloadableKeyManager::countRenewalFailure));
+        }
         return renewed;
     }
 }

@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReloadableKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "identity";
 
+    private final AtomicLong renewalFailures = new AtomicLong();
     private volatile Identity identity;
 
     public ReloadableKeyManager(Identity identity) {
@@ -21,6 +23,15 @@ public final class ReloadableKeyManager extends X509ExtendedKeyManager {
     /** Presents this identity in all new handshakes. */
     public void replace(Identity newIdentity) {
         identity = newIdentity;
+    }
+
+    /** Counts a failed attempt to renew the identity. */
+    public void countRenewalFailure() {
+        renewalFailures.incrementAndGet();
+    }
+
+    public long renewalFailures() {
+        return renewalFailures.get();
     }
 
     public Identity identity() {

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -118,6 +119,22 @@ final class RenewalTest {
         now = BIRTH.plus(Duration.ofDays(1));
         assertThat(handshake(again, again.live(again.apiServing(NAMES)), again.live(again.admin())))
                 .isEqualTo(before);
+    }
+
+    @Test
+    void aFailedRenewalIsCountedForTheCertificatesThatItBlocks() throws IOException {
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
+        ReloadableKeyManager earlier = certificates.live(certificates.apiServing(NAMES));
+        ReloadableKeyManager failing = certificates.live(certificates.admin());
+        ReloadableKeyManager later = certificates.live(certificates.supervisor());
+        Files.setPosixFilePermissions(
+                directory.resolve("client-admin.key"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThatThrownBy(certificates::renewDue).isInstanceOf(PkiException.class);
+
+        assertThat(List.of(earlier, failing, later))
+                .extracting(ReloadableKeyManager::renewalFailures)
+                .containsExactly(0L, 1L, 1L);
     }
 
     @Test

@@ -186,7 +186,7 @@ public final class KubeletStartup {
 
     private static KubeletConfig.CertificateState state(ReloadableKeyManager keys) {
         return new KubeletConfig.CertificateState(
-                keys.identity().certificate().getNotAfter().toInstant());
+                keys.identity().certificate().getNotAfter().toInstant(), keys.renewalFailures());
     }
 
     private static String providerId(NodeSetup setup, KubeletSettings arguments) {

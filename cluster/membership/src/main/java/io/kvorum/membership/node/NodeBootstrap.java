@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -235,6 +236,15 @@ public final class NodeBootstrap {
             renewed += renew(client, kubeProxy(), credentials.kubeProxy());
             renewed += renew(client, controller(), credentials.controller());
             renewed += renew(client, serving(), credentials.kubeletServing());
+        } catch (IOException | RuntimeException failure) {
+            Stream.of(
+                            credentials.kubelet(),
+                            credentials.kubeProxy(),
+                            credentials.controller(),
+                            credentials.kubeletServing())
+                    .filter(keys -> NodeCertificateFiles.isDue(keys.identity(), clock.instant()))
+                    .forEach(ReloadableKeyManager::countRenewalFailure);
+            throw failure;
         }
         return renewed;
     }

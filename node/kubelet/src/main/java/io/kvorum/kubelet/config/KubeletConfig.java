@@ -213,7 +213,7 @@ public record KubeletConfig(
             Supplier<CertificateState> serving) {}
 
     /** The state of a certificate that is renewed while the node runs. */
-    public record CertificateState(Instant expiry) {}
+    public record CertificateState(Instant expiry, long renewalFailures) {}
 
     /** The kubelet's HTTPS listener, which accepts only client certificates that {@code callers} trusts. */
     public record Listener(

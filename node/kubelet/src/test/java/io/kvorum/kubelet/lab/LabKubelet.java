@@ -27,7 +27,7 @@ public final class LabKubelet {
     private LabKubelet() {}
 
     static KubeletConfig config(String address, Path keys) throws Exception {
-        var certificate = new KubeletConfig.CertificateState(Instant.now().plus(Duration.ofDays(1)));
+        var certificate = new KubeletConfig.CertificateState(Instant.now().plus(Duration.ofDays(1)), 0);
         return new KubeletConfig(
                 new KubeletConfig.Identity(
                         "h1",

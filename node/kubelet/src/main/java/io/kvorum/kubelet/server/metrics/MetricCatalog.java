@@ -50,6 +50,12 @@ final class MetricCatalog {
                 gauge(
                         "kubelet_certificate_manager_server_ttl_seconds",
                         "Remaining lifetime of the kubelet's serving certificate."),
+                counter(
+                        "kubelet_certificate_manager_client_expiration_renew_errors",
+                        "Failed attempts to renew the kubelet's client certificate."),
+                counter(
+                        "kubelet_server_expiration_renew_errors",
+                        "Failed attempts to renew the kubelet's serving certificate."),
                 gauge("kvorum_node_answers", "1 if another node with Service endpoints responds to this node."),
                 counter("prober_probe_total", "Probes run, by container, type and result."));
     }

@@ -69,7 +69,9 @@ public final class OperationMetrics {
         KubeletConfig.CertificateState client = monitoring.client().get();
         KubeletConfig.CertificateState serving = monitoring.serving().get();
         text.add("kubelet_certificate_manager_client_ttl_seconds", none, secondsLeft(client))
-                .add("kubelet_certificate_manager_server_ttl_seconds", none, secondsLeft(serving));
+                .add("kubelet_certificate_manager_server_ttl_seconds", none, secondsLeft(serving))
+                .add("kubelet_certificate_manager_client_expiration_renew_errors", none, client.renewalFailures())
+                .add("kubelet_server_expiration_renew_errors", none, serving.renewalFailures());
     }
 
     private long secondsLeft(KubeletConfig.CertificateState certificate) {

@@ -37,18 +37,20 @@ class OperationMetricsTest {
     }
 
     @Test
-    void certificatesReportTheirRemainingLifetime() {
+    void certificatesReportTheirRemainingLifetimeAndRenewalFailures() {
         assertThat(lines())
                 .contains(
                         "kubelet_certificate_manager_client_ttl_seconds 31536000",
-                        "kubelet_certificate_manager_server_ttl_seconds -60");
+                        "kubelet_certificate_manager_server_ttl_seconds -60",
+                        "kubelet_certificate_manager_client_expiration_renew_errors 0",
+                        "kubelet_server_expiration_renew_errors 2");
     }
 
     private List<String> lines() {
         var monitoring = new KubeletConfig.Monitoring(
                 Optional.empty(),
-                () -> new CertificateState(NOW.plus(Duration.ofDays(365))),
-                () -> new CertificateState(NOW.minusSeconds(60)));
+                () -> new CertificateState(NOW.plus(Duration.ofDays(365)), 0),
+                () -> new CertificateState(NOW.minusSeconds(60), 2));
         MetricsText text = new MetricsText();
         new OperationMetrics(meters, monitoring, InstantSource.fixed(NOW)).addTo(text);
         return text.toString().lines().toList();
