@@ -157,12 +157,16 @@ public final class Tunnel implements AutoCloseable {
         if (!wire.isOpener() || words.length < 2) {
             throw new IOException("unexpected request to connect to \"%s\"".formatted(message.text()));
         }
-        add(message.connection(), () -> dialler.dial(words[0], words[1]));
+        start(register(message.connection(), () -> dialler.dial(words[0], words[1])));
     }
 
-    private void add(long id, TunnelConnection.Opening opening) {
+    private TunnelConnection register(long id, TunnelConnection.Opening opening) {
         var connection = new TunnelConnection(this, id, opening);
         connections.put(id, connection);
+        return connection;
+    }
+
+    private void start(TunnelConnection connection) {
         connection.start();
         if (isClosed) {
             connection.close();
@@ -172,8 +176,10 @@ public final class Tunnel implements AutoCloseable {
     /** Forwards the socket to an address that the peer dials. Returns immediately; the tunnel closes the socket. */
     public void carry(Socket socket, String protocol, String address) {
         long id = nextConnection.incrementAndGet();
+        // Registered first, because the peer may respond at once. Started last, so that no data overtakes the request.
+        TunnelConnection connection = register(id, () -> socket);
         send(Message.of(Message.CONNECT, id, protocol + "/" + address));
-        add(id, () -> socket);
+        start(connection);
     }
 
     void forget(long id) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class TunnelTest {
     private static final int MANY = 8 << 20;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final List<AutoCloseable> closing = new ArrayList<>();
     private final CountDownLatch served = new CountDownLatch(1);
@@ -58,6 +59,7 @@ class TunnelTest {
     private static ServerSocket listen() throws IOException {
         var socket = new ServerSocket();
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 
@@ -83,6 +85,7 @@ class TunnelTest {
     private Socket through(String address) throws IOException {
         try (ServerSocket listener = listen()) {
             Socket near = closing(new Socket());
+            near.setSoTimeout(TIMEOUT_MILLIS);
             near.connect(listener.getLocalSocketAddress());
             ofServer.carry(closing(listener.accept()), "tcp", address);
             return near;
@@ -125,6 +128,16 @@ class TunnelTest {
         assertThat(near.getInputStream().read()).isEqualTo(-1);
         // the other connections still work
         speakBothWays();
+    }
+
+    /** The peer's response races with the registration of the connection, so this repeats the attempt. */
+    @Test
+    void immediateRejectionByThePeerIsNeverLost() throws IOException {
+        for (int attempt = 0; attempt < 1000; attempt++) {
+            try (Socket near = through("127.0.0.1:22")) {
+                assertThat(near.getInputStream().read()).isEqualTo(-1);
+            }
+        }
     }
 
     @Test
