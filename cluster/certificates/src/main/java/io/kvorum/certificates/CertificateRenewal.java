@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -86,12 +88,16 @@ public final class CertificateRenewal implements AutoCloseable {
         }
     }
 
-    private void show(List<Line> lines) {
+    void show(List<Line> lines) {
         Instant now = clock.instant();
+        Set<List<String>> current = new HashSet<>();
         for (Line line : lines) {
-            Duration rest = Duration.between(now, line.ends());
-            left.labelValues(line.subject(), String.join(",", line.usages())).set((double) rest.toSeconds());
+            String usages = String.join(",", line.usages());
+            left.labelValues(line.subject(), usages)
+                    .set((double) Duration.between(now, line.ends()).toSeconds());
+            current.add(List.of(line.subject(), usages));
         }
+        left.removeIf(labels -> !current.contains(labels));
     }
 
     @Override

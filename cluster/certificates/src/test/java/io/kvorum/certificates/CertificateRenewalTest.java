@@ -44,6 +44,21 @@ final class CertificateRenewalTest {
                 .isGreaterThan((double) Duration.ofDays(100).toSeconds());
     }
 
+    @Test
+    void expiryOfARemovedCertificateIsNoLongerReported() {
+        ServerCertificates certificates = ServerCertificates.open(data.resolve("server/tls"), clock);
+        certificates.admin();
+        var metrics = new PrometheusRegistry();
+        List<CertificateReport.Line> lines = new CertificateReport(data).lines(List.of(), now);
+        try (var renewal = new CertificateRenewal(certificates, data, clock, metrics, new CountingListener())) {
+            renewal.show(lines);
+            assertThat(metrics.scrape().get(0).getDataPoints()).hasSizeGreaterThan(1);
+
+            renewal.show(lines.subList(0, 1));
+        }
+        assertThat(metrics.scrape().get(0).getDataPoints()).hasSize(1);
+    }
+
     private static final class CountingListener implements CertificateRenewal.Listener {
         private int rewritten;
 
