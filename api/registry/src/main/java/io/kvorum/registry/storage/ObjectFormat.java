@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * How objects of one resource stand in the store and how they are served from there. Immutable.
+ * Defines how objects of one resource stand in the store and how they are served from there. Immutable.
  *
  * <p>Stored form: JSON that begins with kind, apiVersion and metadata in this order and holds no resourceVersion, so that
  * the resourceVersion can be put in at a known place without parsing:
