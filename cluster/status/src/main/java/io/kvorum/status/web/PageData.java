@@ -1,0 +1,98 @@
+package io.kvorum.status.web;
+
+import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.StatusJson;
+import io.kvorum.status.web.AccessControl.User;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Assembles the status and the lists that a user may see. Thread-safe. */
+final class PageData {
+    static final int MAX_NODES = 50;
+
+    private static final Duration WAIT = Duration.ofSeconds(2);
+    /** Limits the scans of one resource to 1/31 of the time. */
+    private static final int SCAN_PAUSE_FACTOR = 30;
+
+    private final AccessControl access;
+    private final SharedResult status;
+    private final Map<ListedResource, SharedResult> lists = new EnumMap<>(ListedResource.class);
+
+    PageData(AccessControl access, Supplier<ClusterStatus> status, ProblemScanner scanner) {
+        this.access = access;
+        // The collector is slow when it waits for a failed server, which is when updates matter most.
+        this.status = new SharedResult(() -> json(status.get()), 1, System::nanoTime);
+        for (ListedResource resource : ListedResource.values()) {
+            lists.put(resource, new SharedResult(() -> scanner.scan(resource), SCAN_PAUSE_FACTOR, System::nanoTime));
+        }
+    }
+
+    ObjectNode read(User user) throws IOException {
+        ObjectNode data = JsonMapper.shared().createObjectNode().put("user", user.name());
+        Map<ListedResource, SharedResult> allowed = new EnumMap<>(ListedResource.class);
+        status.refresh();
+        for (Map.Entry<ListedResource, SharedResult> list : lists.entrySet()) {
+            if (access.mayList(user, list.getKey())) {
+                list.getValue().refresh();
+                allowed.put(list.getKey(), list.getValue());
+            } else {
+                data.putObject(list.getKey().plural()).put("forbidden", true);
+            }
+        }
+        long deadline = System.nanoTime() + WAIT.toNanos();
+        data.set("status", await(status, deadline));
+        for (Map.Entry<ListedResource, SharedResult> list : allowed.entrySet()) {
+            data.set(list.getKey().plural(), await(list.getValue(), deadline));
+        }
+        return data;
+    }
+
+    void cancel() {
+        status.cancel();
+        lists.values().forEach(SharedResult::cancel);
+    }
+
+    private static JsonNode await(SharedResult result, long deadlineNanos) throws InterruptedIOException {
+        try {
+            return result.await(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while collecting the status");
+        }
+    }
+
+    /** Keeps the first nodes, starting with those that are not ready, and adds the counts of all. */
+    private static ObjectNode json(ClusterStatus full) {
+        List<ClusterStatus.Node> nodes = full.nodes().stream()
+                .sorted(Comparator.comparing(ClusterStatus.Node::isReady))
+                .limit(MAX_NODES)
+                .toList();
+        var bounded = new ClusterStatus(
+                full.time(),
+                full.reportedBy(),
+                full.health(),
+                full.problems(),
+                full.quorum(),
+                full.servers(),
+                nodes,
+                full.datastore(),
+                full.snapshots(),
+                full.nextExpiry());
+        return StatusJson.write(bounded)
+                .put("nodeCount", full.nodes().size())
+                .put(
+                        "readyNodeCount",
+                        full.nodes().stream()
+                                .filter(ClusterStatus.Node::isReady)
+                                .count());
+    }
+}

@@ -1,0 +1,187 @@
+package io.kvorum.status.web;
+
+import io.kvorum.http.Endpoint;
+import io.kvorum.http.Exchange;
+import io.kvorum.http.LocalCall;
+import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.web.Grants.Issued;
+import io.kvorum.supervisor.Route;
+import io.kvorum.supervisor.ServerComponent;
+import java.io.IOException;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The routes of the status page, and the thread that samples its charts. Thread-safe. */
+public final class StatusPage implements ServerComponent {
+    /** The page's path, and the non-resource URL that a viewer must be allowed to get. */
+    public static final String PATH = "/v1-k3s/status-page";
+
+    static final String USER_AGENT = "kvorum-status-page";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StatusPage.class);
+
+    /**
+     * The sources of the page's data.
+     *
+     * @param supervisor calls {@code api} as an administrator
+     */
+    public record Sources(Endpoint api, LocalCall supervisor, Supplier<ClusterStatus> status, Sampler sampler) {}
+
+    /** The state that exists only after the first request. */
+    private record Handlers(Sessions sessions, PageData data) {}
+
+    private final URI server;
+    private final Sources sources;
+    private final InstantSource clock;
+    private final History history = new History();
+    private final Thread sampling =
+            Thread.ofVirtual().name("status-page-sampler").unstarted(this::sampleUntilClosed);
+    private volatile @Nullable Handlers handlers;
+
+    /** @param server this server's own URL; a link works only on the server that issued it */
+    public StatusPage(URI server, Sources sources, InstantSource clock) {
+        this.server = server;
+        this.sources = sources;
+        this.clock = clock;
+    }
+
+    @Override
+    public String name() {
+        return "status page";
+    }
+
+    @Override
+    public void start() {
+        sampling.start();
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                route(PATH, List.of("GET", "HEAD"), PageDocument::send),
+                route(PATH + "/data", List.of("GET"), this::data),
+                route(PATH + "/session", List.of("POST", "DELETE"), this::session),
+                route("/v1-k3s/status-link", List.of("POST"), this::link));
+    }
+
+    @Override
+    public void close() {
+        sampling.interrupt();
+        Handlers active = handlers;
+        if (active != null) {
+            active.data().cancel();
+        }
+    }
+
+    /** The handlers authenticate users as the API server does, which the supervisor cannot. */
+    private static Route route(String path, List<String> methods, Endpoint handler) {
+        return Route.of(path, methods, Route.Access.ANYBODY, exchange -> handle(handler, exchange));
+    }
+
+    private static void handle(Endpoint handler, Exchange exchange) throws IOException {
+        exchange.responseHeaders()
+                .set("Cache-Control", "no-store")
+                .set("Referrer-Policy", "no-referrer")
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
+        try {
+            handler.handle(exchange);
+        } catch (RequestRejected rejection) {
+            reject(exchange, rejection.status(), rejection.getMessage());
+        } catch (IOException e) {
+            if (exchange.isCommitted()) {
+                throw e;
+            }
+            LOG.atWarn().addKeyValue("reason", e.getMessage()).log("failed to serve the status page");
+            reject(exchange, 503, "the server failed to process the request; see its log");
+        }
+    }
+
+    private void link(Exchange exchange) throws IOException {
+        Issued code = handlers().sessions().createLink(exchange);
+        send(exchange, 200, expiring(code.expires()).put("url", server + PATH + "#code=" + code.secret()));
+    }
+
+    private void session(Exchange exchange) throws IOException {
+        if (exchange.method().equals("DELETE")) {
+            handlers().sessions().close(exchange);
+            exchange.respond(204).close();
+        } else {
+            Issued session = handlers().sessions().open(exchange);
+            send(exchange, 200, expiring(session.expires()).put("session", session.secret()));
+        }
+    }
+
+    private void data(Exchange exchange) throws IOException {
+        ObjectNode data = handlers().data().read(handlers().sessions().requireViewer(exchange));
+        send(exchange, 200, data.put("now", clock.millis()).set("history", history.json()));
+    }
+
+    private synchronized Handlers handlers() {
+        Handlers active = handlers;
+        if (active == null) {
+            var access = new AccessControl(sources.api(), sources.supervisor());
+            active = new Handlers(
+                    new Sessions(access, clock, new SecureRandom()),
+                    new PageData(access, sources.status(), new ProblemScanner(sources.supervisor(), clock)));
+            handlers = active;
+        }
+        return active;
+    }
+
+    /** Sleeps first, to stay out of the server's startup. */
+    private void sampleUntilClosed() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                Thread.sleep(History.INTERVAL);
+                sample();
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void sample() {
+        Handlers active = handlers;
+        if (active != null) {
+            active.sessions().removeExpired();
+        }
+        try {
+            history.add(sources.sampler().sample());
+        } catch (RuntimeException e) {
+            LOG.atDebug().setCause(e).log("failed to take a sample for the status page");
+        }
+    }
+
+    private static ObjectNode expiring(Instant expires) {
+        return JsonMapper.shared()
+                .createObjectNode()
+                .put("expires", expires.truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    private static void reject(Exchange exchange, int code, @Nullable String message) throws IOException {
+        if (code == 401) {
+            exchange.responseHeaders().set("WWW-Authenticate", "Bearer");
+        }
+        ObjectNode status =
+                JsonMapper.shared().createObjectNode().put("kind", "Status").put("apiVersion", "v1");
+        send(
+                exchange,
+                code,
+                status.put("status", "Failure").put("message", message).put("code", code));
+    }
+
+    private static void send(Exchange exchange, int code, ObjectNode body) throws IOException {
+        exchange.respond(code, "application/json", JsonMapper.shared().writeValueAsBytes(body));
+    }
+}
