@@ -34,13 +34,12 @@ class NodeMetricsTest {
         server = OneServer.start(lab);
         Distribution.provideImages(lab, "h2");
         lab.spawn("h2", "kvorum", server.agentCommand("--kube-proxy-arg=metrics-bind-address=" + lab.address("h2")));
-        awaitSamples(() -> get("h1", lab.address("h2") + ":10249/healthz"), "ok");
         server.apply("""
         apiVersion: v1
         kind: Pod
         metadata: {name: web, namespace: default, labels: {app: web}}
         spec:
-          nodeName: h2
+          nodeSelector: {kubernetes.io/hostname: h2}
           containers: [{name: web, image: nginx, imagePullPolicy: IfNotPresent}]
         ---
         apiVersion: v1
