@@ -1,13 +1,117 @@
 package io.kvorum.server.health;
 
+import io.kvorum.etcdserver.transport.LazyStartProxy;
+import io.kvorum.model.IpNetwork;
+import io.kvorum.server.config.ServerConfig;
 import io.kvorum.supervisor.ServerComponent;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Creates the metrics listeners of the controller manager and the scheduler. */
-final class MetricsListeners {
-    private MetricsListeners() {}
+/**
+ * The metrics and health listeners of the controller manager and the scheduler. A listener that cannot be opened is logged and does
+ * not stop the server. Started and closed by one thread.
+ */
+final class MetricsListeners implements ServerComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsListeners.class);
+    private static final int CONTROLLER_MANAGER_PORT = 10257;
+    private static final int SCHEDULER_PORT = 10259;
+    private static final int HIGHEST_PORT_NUMBER = 65535;
+    private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The settings of one listener: the flag that configures it, and that flag's arguments. */
+    record Settings(String flag, Map<String, String> arguments, int defaultPort) {
+        /**
+         * Returns empty if the listener is disabled.
+         *
+         * @throws IllegalArgumentException if an argument is invalid
+         */
+        Optional<InetSocketAddress> address() {
+            String host = arguments.getOrDefault("bind-address", "127.0.0.1");
+            String port = arguments.getOrDefault("secure-port", Integer.toString(defaultPort));
+            if (IpNetwork.address(host).isEmpty()) {
+                throw new IllegalArgumentException("bind-address must be an IP address, not \"%s\"".formatted(host));
+            }
+            int number = port.matches("\\d{1,5}") ? Integer.parseInt(port) : -1;
+            if (number < 0 || number > HIGHEST_PORT_NUMBER) {
+                throw new IllegalArgumentException("secure-port must be from 0 to 65535, not \"%s\"".formatted(port));
+            }
+            return number == 0
+                    ? Optional.empty()
+                    : Optional.of(new InetSocketAddress(InetAddress.ofLiteral(host), number));
+        }
+    }
+
+    private final List<Settings> listeners;
+    private final ComponentHttpsServer server;
+    private final List<LazyStartProxy> open = new ArrayList<>();
+
+    MetricsListeners(List<Settings> listeners, ComponentHttpsServer server) {
+        this.listeners = List.copyOf(listeners);
+        this.server = server;
+    }
 
     static List<ServerComponent> create(ServerContext context) {
-        return List.of();
+        ServerConfig config = context.config();
+        return List.of(new MetricsListeners(
+                List.of(
+                        new Settings(
+                                "--kube-controller-manager-arg", config.controllerArguments(), CONTROLLER_MANAGER_PORT),
+                        new Settings("--kube-scheduler-arg", config.schedulerArguments(), SCHEDULER_PORT)),
+                new ComponentHttpsServer(
+                        new ComponentEndpoint(context.api()),
+                        context.certificates(),
+                        List.of(config.node().name(), config.node().address()),
+                        config.controlPlane().apiTls(),
+                        context.clock())));
+    }
+
+    @Override
+    public String name() {
+        return "metrics listeners";
+    }
+
+    @Override
+    public void start() {
+        for (Settings listener : listeners) {
+            try {
+                listener.address().ifPresent(address -> listen(listener, address));
+            } catch (IllegalArgumentException e) {
+                LOG.atWarn()
+                        .addKeyValue("flag", listener.flag())
+                        .addKeyValue("reason", e.getMessage())
+                        .log("invalid argument, running without this metrics listener");
+            }
+        }
+    }
+
+    private void listen(Settings listener, InetSocketAddress address) {
+        try {
+            open.add(LazyStartProxy.open(address, FIRST_BYTE_TIMEOUT, server::prepareConnection));
+        } catch (UncheckedIOException e) {
+            LOG.atWarn()
+                    .addKeyValue("address", address.getHostString())
+                    .addKeyValue("port", address.getPort())
+                    .addKeyValue(
+                            "reason",
+                            Objects.requireNonNullElse(e.getCause(), e).getMessage())
+                    .addKeyValue("flag", listener.flag())
+                    .log(
+                            "failed to open a metrics listener, running without it; set bind-address or secure-port with the flag");
+        }
+    }
+
+    @Override
+    public void close() {
+        open.forEach(LazyStartProxy::close);
+        server.close();
     }
 }
