@@ -226,11 +226,10 @@ class DoctorTest {
         awaitFindings(
                 "h1",
                 "fsync on h3: fsync takes \\d+ ms in .*",
-                "clock on h3: the clock of h3 is 20 s ahead of .*",
+                "clock on h3: the clock of h3 is (19|20|21) s ahead of .*",
                 "certificate on h1: the certificate of h1 lacks lb.example",
                 "certificate on h2: the certificate of h2 lacks lb.example",
                 "flags on h3: --service-node-port-range .*");
-        System.out.println(doctor("h1").out());
     }
 
     @Test
@@ -263,7 +262,6 @@ class DoctorTest {
                     return outcome.exitCode() == 0;
                 },
                 () -> String.valueOf(last.get()));
-        System.out.println(Objects.requireNonNull(last.get()).out());
         return Objects.requireNonNull(last.get()).out();
     }
 

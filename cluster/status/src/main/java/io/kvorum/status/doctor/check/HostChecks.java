@@ -37,7 +37,7 @@ final class HostChecks {
                         "fsync takes %d ms in %s on %s".formatted(fsync.median().toMillis(), fsync.directory(), node),
                         "Every write to the cluster waits for fsync, and a slow disk can cause leader elections. Stop other heavy writers, or move the datastore to an SSD. The command assumes one at /mnt/ssd.",
                         node,
-                        "systemctl stop k3s && cp -aT %1$s /mnt/ssd/k3s-db && echo /mnt/ssd/k3s-db %1$s none bind 0 0 >> /etc/fstab && mount %1$s && systemctl start k3s"
+                        "mkdir /mnt/ssd/k3s-db && systemctl stop k3s && cp -aT %1$s /mnt/ssd/k3s-db && echo /mnt/ssd/k3s-db %1$s none bind 0 0 >> /etc/fstab && mount %1$s && systemctl start k3s"
                                 .formatted(directory)));
             }
         });
