@@ -264,7 +264,7 @@ function showOutage(error) {
   byId('cluster').classList.add('stale');
   show('notice', banner('bad', title, html('p',
     lastUpdate && `The data below is from ${lastUpdate.toLocaleString()}. `,
-    'The page keeps trying. The other servers may still work: run ', html('code', 'k3s status --web'), ' on one of them.')));
+    'The page keeps trying; reload it if the server has a new certificate. The other servers may still work: run ', html('code', 'k3s status --web'), ' on one of them.')));
 }
 
 // Requests
