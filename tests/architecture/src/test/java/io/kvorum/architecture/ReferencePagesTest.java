@@ -34,15 +34,19 @@ class ReferencePagesTest {
     private static final Pattern SERVER_PATH = Pattern.compile(
             "(?:server(?:Folder|Directory)(?:\\(\\))?\\s*\\.resolve\\(\"|\\.resolve\\(\"server/)(db/[\\w.-]+|[\\w.-]+)");
     private static final Pattern METRIC = Pattern.compile(
-            "(apiserver|container|etcd|grpc|k3s|kubelet|kubernetes|kvorum|machine|node|pod|prober|process|resource|scrape)_[a-z_]*[a-z]{2}");
+            "(aggregator|apiserver|authentication|authorization|container|etcd|grpc|k3s|kubelet|kubeproxy|kubernetes|kvorum"
+                    + "|leader|machine|node|pod|prober|process|resource|rest|scheduler|scrape|storage|volume|workqueue)_[a-z0-9_]*[a-z]{2}");
 
     /** The endpoints of the metrics that each source directory declares. */
     private static final Map<String, String> ENDPOINTS = Map.of(
-            "api/apiserver/", "API server",
+            "api/apiserver/", "control plane",
             "api/etcd-server/", "etcd",
-            "app/server/", "API server",
-            "cluster/", "API server",
-            "node/kubelet/", "kubelet");
+            "api/registry/", "control plane",
+            "app/", "control plane",
+            "client/", "control plane",
+            "cluster/", "control plane",
+            "control/", "control plane",
+            "node/", "kubelet");
 
     private static final List<TextFile> SOURCES = Repository.productSources();
 
@@ -78,27 +82,50 @@ class ReferencePagesTest {
         SortedMap<String, String> rows = new TreeMap<>();
         ENDPOINTS.forEach((directory, endpoint) -> SOURCES.stream()
                 .filter(file -> file.path().startsWith(directory))
-                .filter(file ->
-                        file.path().endsWith("Readings.java") || file.text().matches("(?s).*(Metric|prometheus).*"))
+                .filter(file -> file.text().contains("Metric") || file.text().contains("prometheus"))
                 .forEach(file -> addMetrics(file.literals(), endpoint, rows)));
 
-        assertThat(rows.keySet()).contains("etcd etcd_server_has_leader", "API server apiserver_request_total");
+        assertThat(mixinMetrics())
+                .isNotEmpty()
+                .filteredOn(metric -> !rows.containsKey(metric))
+                .as("metrics of the mixins that no source declares")
+                .isEmpty();
         assertTable("metrics.md", rows.values().stream());
     }
 
-    /** The description of a metric is the literal after its name, if that is a sentence. */
-    private static void addMetrics(List<String> literals, String endpoint, Map<String, String> rows) {
-        for (int i = 0; i < literals.size(); i++) {
+    /** A metric is declared by its name and, in the next literal, a sentence that describes it. */
+    private static void addMetrics(List<String> literals, String declaredFor, Map<String, String> rows) {
+        for (int i = 0; i + 1 < literals.size(); i++) {
             String name = literals.get(i);
-            String next = i + 1 < literals.size() ? literals.get(i + 1) : "";
-            String help = next.matches("[A-Z1]\\S* .*") ? next : "";
-            if (METRIC.matcher(name).matches() && (!help.isEmpty() || name.matches(".*_.*_.*"))) {
+            String help = literals.get(i + 1);
+            if (METRIC.matcher(name).matches() && help.matches("[A-Z1]\\S* .*")) {
+                String endpoint = name.startsWith("kubeproxy_") ? "service proxy" : declaredFor;
                 rows.merge(
                         endpoint + " " + name,
                         "| `%s` | %s | %s |".formatted(name, endpoint, help),
                         (one, other) -> one.length() >= other.length() ? one : other);
             }
         }
+    }
+
+    /** The endpoint and name of each metric that Kvorum serves for the public mixins, except those that several components share. */
+    private static List<String> mixinMetrics() throws IOException {
+        return Files.readAllLines(Repository.ROOT.resolve("tests/monitoring/mixin-metrics.txt")).stream()
+                .filter(line -> line.matches("\\S+ +(?!process_|rest_|kubernetes_)\\w+ +(expected|on-event .+)"))
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" +", 3))
+                .map(columns ->
+                        endpointOfJob(columns[0]) + " " + columns[1].replaceFirst("(?<=_seconds)_(bucket|count)$", ""))
+                .toList();
+    }
+
+    private static String endpointOfJob(String job) {
+        return switch (job) {
+            case "etcd" -> "etcd";
+            case "kubelet", "cadvisor" -> "kubelet";
+            case "kube-proxy" -> "service proxy";
+            default -> "control plane";
+        };
     }
 
     private static Stream<String> matches(Pattern pattern) {
