@@ -336,8 +336,10 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     // Members
 
+    /** After a restart, JRaft's applied index stays at the last snapshot until there is a quorum, but the state machine is ahead. */
     List<Member> members() {
-        return memberships.at(appliedIndex()).orElseGet(config::initialMembers).stream()
+        long applied = Math.max(appliedIndex(), applier.applied().index());
+        return memberships.at(applied).orElseGet(config::initialMembers).stream()
                 .map(this::whereItIs)
                 .toList();
     }
