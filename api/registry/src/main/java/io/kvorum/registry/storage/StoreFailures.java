@@ -37,7 +37,7 @@ public final class StoreFailures {
     /** @param largest the resources that take the most space */
     public static ApiException full(StoreException.Full failure, String largest) {
         ApiException answer = ApiException.internal(
-                "etcdserver: mvcc: %s, then run 'etcdctl alarm disarm'. The largest resources are %s"
+                "etcdserver: mvcc: %s, then wait a minute or run 'etcdctl alarm disarm'. The largest resources are %s"
                         .formatted(failure.getMessage(), largest));
         answer.initCause(failure);
         return answer;

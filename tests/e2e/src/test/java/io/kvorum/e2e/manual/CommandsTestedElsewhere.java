@@ -3,6 +3,7 @@ package io.kvorum.e2e.manual;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The manual's commands that {@link ManualCommandsTest} does not run. Stateless. */
 final class CommandsTestedElsewhere {
@@ -21,6 +22,7 @@ final class CommandsTestedElsewhere {
                 "./dev simulate 1000 runs",
                 "./dev simulate SEED",
                 "./dev ha",
+                "./dev health",
                 "./dev runbook",
                 "./dev pages",
                 "./dev upgrade",
@@ -52,6 +54,21 @@ final class CommandsTestedElsewhere {
                 "dist/target/kvorum/bin/kubectl get pods -A")) {
             reasons.put(command, "QuickStartTest runs it");
         }
+        Stream.of("k3s status", "k3s status -o json").forEach(command -> reasons.put(command, "StatusTest runs it"));
+        Stream.of("k3s doctor", "k3s doctor -o json", "k3s doctor --bundle")
+                .forEach(command -> reasons.put(command, "DoctorTest runs it"));
+        Stream.of(
+                        "k3s status --web",
+                        "https://SERVER:6443/v1-k3s/status-page",
+                        "kubectl create serviceaccount viewer",
+                        "kubectl create token viewer",
+                        "kubectl create clusterrole status-page --verb=get --non-resource-url=/v1-k3s/status-page",
+                        "kubectl create clusterrolebinding status-page --clusterrole=status-page --serviceaccount=default:viewer")
+                .forEach(command -> reasons.put(command, "StatusPageBrowserTest runs it"));
+        Stream.of(
+                        "kubectl apply -f /var/lib/rancher/k3s/data/current/monitoring/rbac.yaml",
+                        "kubectl get secret -n kube-system prometheus-token -o 'jsonpath={.data.token}' | base64 -d >token")
+                .forEach(command -> reasons.put(command, "ClusterAlertsTest applies this file and uses its token"));
         reasons.put("--edge-failover", "EdgeFailOverTest sets it on all servers");
         reasons.put("CRON_TZ=Europe/Vienna", "the snapshot schedule tests use it");
         reasons.put("http://USER:PASSWORD@HOST:PORT", "the S3 tests use a proxy with a password");
