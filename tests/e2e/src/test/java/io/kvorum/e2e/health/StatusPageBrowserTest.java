@@ -182,6 +182,16 @@ class StatusPageBrowserTest {
         browser().screenshot(SCREENSHOTS.resolve("server-down.png"));
     }
 
+    @Test
+    @Order(7)
+    void serverThatRestartsWithoutAQuorumServesThePage() {
+        cluster.powerOn("h1");
+        awaitText("the server has restarted");
+
+        browser().open(link());
+        awaitText("No quorum", "1 of 3 servers", "Pod default/checkout");
+    }
+
     private static PageBrowser browser() {
         return Objects.requireNonNull(browser);
     }
