@@ -5,7 +5,6 @@ import io.kvorum.engine.defrag.DatabaseFile;
 import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.engine.state.Replica;
 import io.kvorum.engine.state.SpareSpace;
-import io.kvorum.kubelet.csi.VolumeStatistics.Usage;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.store.StoreException;
 import java.util.Optional;

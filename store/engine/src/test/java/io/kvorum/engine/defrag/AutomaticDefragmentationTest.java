@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.engine.entry.ClusterVersion;
 import io.kvorum.engine.lease.ForwardedRenewals;
-import io.kvorum.kubelet.csi.VolumeStatistics.Usage;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
