@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManager;
  * becomes the field manager of its writes. Thread-safe.
  */
 public final class Clients {
-    /** After a 429 or a 5xx response. */
+    /** The number of retries after a 429 or a 5xx response. */
     static final int RETRIES = 3;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);

@@ -15,20 +15,23 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Lists a collection and then watches it, on a virtual thread of its own, and passes on the JSON of each object undecoded. A broken
- * watch resumes where it was; the collection is listed again only if that history has expired.
+ * Lists a collection and then watches it on a dedicated virtual thread, and passes on the undecoded JSON of each object. A broken watch
+ * resumes at the last resourceVersion; the collection is listed again only if that version has expired.
  */
 public final class ListWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
     private static final int PAGE = 500;
 
-    /** The server ends a page at 16 MiB of objects. */
+    /** The maximum size of a list response. The server ends a page at 16 MiB of objects. */
     private static final int MAX_PAGE_BYTES = 64 << 20;
 
     private static final Duration PAGE_DEADLINE = Duration.ofMinutes(2);
 
-    /** A watch lasts up to twice as long, by the clock's microseconds, so that clients do not all reconnect at once. */
+    /**
+     * The minimum timeout of a watch. The actual timeout is up to twice as long and is derived from the clock's microseconds, so that
+     * clients do not all reconnect at once.
+     */
     private static final Duration SHORTEST_WATCH = Duration.ofMinutes(5);
 
     /** A connection is considered dead if the server has not closed the watch this long after its timeout. */
@@ -44,7 +47,7 @@ public final class ListWatch implements AutoCloseable {
      */
     public record Source(String path, String listTypes, String watchTypes) {}
 
-    /** Called on the watch's thread. The array is valid only during the call, and the object starts at the given index. */
+    /** Receives the objects on the watch's thread. The array is valid only during the call, and the object starts at the given index. */
     public interface Sink {
         void listStarted();
 
@@ -63,7 +66,7 @@ public final class ListWatch implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile @Nullable InputStream open;
 
-    /** Null while the collection has to be listed. */
+    /** The version from which the watch resumes; null while the collection has to be listed. */
     private @Nullable String resourceVersion;
 
     public ListWatch(KubernetesClient client, Source source, Sink sink) {
@@ -173,7 +176,7 @@ public final class ListWatch implements AutoCloseable {
     private void handle(byte[] event) {
         int object = JsonSpans.field(event, 0, "object");
         String before = resourceVersion;
-        resourceVersion = null; // stays so after an ERROR event, and if the sink throws
+        resourceVersion = null; // remains null after an ERROR event or if the receiver throws, which causes a new list
         switch (JsonSpans.rawString(event, JsonSpans.field(event, 0, "type"))) {
             case "ADDED", "MODIFIED" -> sink.present(event, object);
             case "DELETED" -> sink.deleted(event, object);
@@ -196,7 +199,7 @@ public final class ListWatch implements AutoCloseable {
         return body;
     }
 
-    /** Completing the result with false cancels the timeout. */
+    /** Closes the response body after the deadline. Completing the returned future with false cancels the timeout. */
     private static CompletableFuture<Boolean> abortAfter(Duration deadline, InputStream body) {
         CompletableFuture<Boolean> timeout =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, deadline.toNanos(), TimeUnit.NANOSECONDS);

@@ -26,7 +26,7 @@ final class LocalRequest {
         this.program = program;
     }
 
-    /** Null for a client that uses the network. */
+    /** Returns the in-process request sender of a client; null for a client that uses the network. */
     static @Nullable LocalRequest of(KubernetesClient client) {
         return client.getHttpClient() instanceof InProcessHttpClient http
                 ? new LocalRequest(http, client.getConfiguration().getUserAgent())

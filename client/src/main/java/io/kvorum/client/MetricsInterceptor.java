@@ -25,7 +25,7 @@ final class MetricsInterceptor implements Interceptor {
         return new TimedConsumer(consumer, System.nanoTime());
     }
 
-    /** The consumer is null for a WebSocket upgrade, which is not recorded. */
+    /** Records a completed request. A WebSocket upgrade, for which the consumer is null, is not recorded. */
     @Override
     public void after(
             HttpRequest request, HttpResponse<?> response, AsyncBody.@Nullable Consumer<List<ByteBuffer>> consumer) {
@@ -36,13 +36,13 @@ final class MetricsInterceptor implements Interceptor {
         }
     }
 
-    /** fabric8 calls this before it retries, so a request's last failed attempt is not counted. */
+    /** Records a connection failure. fabric8 calls this method only before a retry, so a request's last failed attempt is not counted. */
     @Override
     public void afterConnectionFailure(HttpRequest request, Throwable failure) {
         metrics.failed(host, request.method());
     }
 
-    /** Carries a request's start time: the consumer is the only object of an interceptor that fabric8 passes to {@link #after}. */
+    /** Holds a request's start time. Of the objects that an interceptor supplies, fabric8 passes only the consumer to {@link #after}. */
     private record TimedConsumer(AsyncBody.Consumer<List<ByteBuffer>> next, long startNanos)
             implements AsyncBody.Consumer<List<ByteBuffer>> {
         @Override

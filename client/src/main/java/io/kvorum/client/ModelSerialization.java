@@ -31,7 +31,7 @@ final class ModelSerialization extends KubernetesSerialization {
         return configured;
     }
 
-    /** Works on bytes, whereas the library's methods copy through strings and buffers. */
+    /** Returns the mapper, which works directly on bytes, whereas fabric8's methods copy the data through strings and buffers. */
     ObjectMapper mapper() {
         return Objects.requireNonNull(configured);
     }

@@ -70,7 +70,10 @@ public final class ObjectApi {
         return Optional.empty();
     }
 
-    /** False if the library has to find the object's resource or namespace, or to escape or reject its name. */
+    /**
+     * Returns true if the object's path can be built directly; false if fabric8 has to find the object's resource or namespace, or to
+     * escape or reject its name.
+     */
     private static boolean isAddressable(Class<? extends HasMetadata> kind, ObjectKey key) {
         return isAddressable(kind, key.namespace())
                 && !key.name().isEmpty()
@@ -95,7 +98,7 @@ public final class ObjectApi {
                 .orElseGet(() -> client.resource(object).create().getMetadata().getName());
     }
 
-    /** Empty if the library has to send the request. */
+    /** Creates the object with a local request and returns the response; empty if fabric8 has to send the request instead. */
     private Optional<byte[]> createLocally(HasMetadata object) {
         String namespace = object.getMetadata().getNamespace();
         if (local == null
@@ -143,7 +146,7 @@ public final class ObjectApi {
                 .orElseGet(() -> client.resource(object).updateStatus());
     }
 
-    /** Empty if the library has to send the request. */
+    /** Updates the object with a local request and returns the result; empty if fabric8 has to send the request instead. */
     private <T extends HasMetadata> Optional<T> updateLocally(T object, String subresource) {
         if (local == null
                 || object.getMetadata().getResourceVersion() == null
@@ -165,7 +168,10 @@ public final class ObjectApi {
         return retrying(kind, key, change, this::updateStatus);
     }
 
-    /** The same for exactly this object, never a later one with the same name. */
+    /**
+     * Modifies exactly this object, never a later one with the same name, retrying on conflict; returns empty if the object does not
+     * exist.
+     */
     public <T extends HasMetadata> Optional<T> change(T object, UnaryOperator<T> change) {
         return change(kindOf(object), ObjectKey.of(object), ifSame(object, change));
     }

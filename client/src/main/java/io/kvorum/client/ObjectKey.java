@@ -30,7 +30,8 @@ public record ObjectKey(String namespace, String name) implements Comparable<Obj
         return namespace.isEmpty() ? name : namespace + "/" + name;
     }
 
-    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    // Compares the namespace and name. Written explicitly, because a record's generated methods are slow until the JIT
+    // has fully optimized their callers.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ObjectKey that && name.equals(that.name) && namespace.equals(that.namespace);

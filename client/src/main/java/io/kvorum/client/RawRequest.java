@@ -48,7 +48,7 @@ final class RawRequest {
         stream(client, "GET", path, request(client), items);
     }
 
-    /** The response is read in pieces and dropped. */
+    /** Deletes the collection at a path. The response is read in pieces and discarded. */
     static void deleteList(KubernetesClient client, String path, String options) {
         stream(client, "DELETE", path, request(client).method("DELETE", "application/json", options), _ -> {});
     }

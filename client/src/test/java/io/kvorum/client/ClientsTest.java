@@ -85,7 +85,7 @@ class ClientsTest {
     }
 
     @Test
-    void staleUpdateIsRejectedAndChangeRetries() {
+    void staleUpdateIsRejectedAndTheChangeMethodRetries() {
         ConfigMap old = api.create(configMap("a", "1"));
         api.change(ConfigMap.class, ObjectKey.of(old), found -> {
             found.setData(Map.of("value", "2"));

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Compares {@link JsonSpans} with a parser, which its own module does not have. */
 class JsonSpansTest {
     @Test
-    void findsWhatAParserFindsAndRecognizesTruncatedText() {
+    void spansMatchAJsonParserAndTruncatedTextIsDetected() {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             ObjectNode object = object(random, 3);

@@ -69,7 +69,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
         return configured("failurePolicy").orElse("reinstall");
     }
 
-    /** The setting for Helm's server-side apply; empty to keep the one used at installation. */
+    /** Returns the setting for Helm's server-side apply; empty to keep the setting that was used at installation. */
     Optional<String> serverSide() {
         return configured("serverSide").filter(text -> !text.equals("auto"));
     }
@@ -78,7 +78,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
         return configured("forceConflicts").map(Boolean::parseBoolean).orElse(false);
     }
 
-    /** Returns a field that both objects have; the HelmChartConfig takes precedence. */
+    /** Returns a field that both the HelmChart and the HelmChartConfig have; the HelmChartConfig takes precedence. */
     private Optional<String> configured(String field) {
         return Stream.of(config, spec())
                 .map(each -> each.path(field).asString(""))

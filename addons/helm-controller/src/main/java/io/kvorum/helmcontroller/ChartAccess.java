@@ -40,7 +40,7 @@ record ChartAccess(ObjectApi api) {
         return "helm-%s-%s".formatted(chart.key().namespace(), chart.name());
     }
 
-    /** The other objects are garbage-collected with the HelmChart, which owns them. */
+    /** Revokes the permissions of the chart's Job. The Job's other objects are garbage-collected with the HelmChart, which owns them. */
     void revoke(Chart chart) {
         api.find(ClusterRoleBinding.class, ObjectKey.ofCluster(binding(chart)))
                 .ifPresent(found -> api.delete(found, ObjectApi.Dependents.BACKGROUND));

@@ -28,7 +28,7 @@ final class ChartJob {
 
     private static final String K3S_HASH = "helmcharts.helm.cattle.io/configHash";
     private static final int RETRIES = 1000;
-    /** The limit when each attempt leaves a pod behind. */
+    /** The Job's retry limit when each attempt leaves a pod behind. */
     private static final int FEW_RETRIES = 5;
 
     /** The exit code for a Helm failure that a user must resolve. */

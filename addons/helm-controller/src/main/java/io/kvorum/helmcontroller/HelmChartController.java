@@ -129,7 +129,7 @@ public final class HelmChartController implements AutoCloseable {
         return install(chart, found.get());
     }
 
-    /** Reports after a delay, because both objects may be in the same file. */
+    /** Warns that a HelmChartConfig has no HelmChart. The warning is delayed, because both objects may be created from the same file. */
     private Result tellOfMissingChart(HelmChartConfig config) {
         Instant created = Instant.parse(config.getMetadata().getCreationTimestamp());
         Duration age = Duration.between(created, clock.instant());
@@ -154,7 +154,7 @@ public final class HelmChartController implements AutoCloseable {
                     .map(annotations -> annotations.get(ChartJob.HASH))
                     .orElse("");
             if (installed.isEmpty() && isTrue(job.get(), "Complete")) {
-                // K3s installed it before the cluster was migrated
+                // K3s installed the chart before the cluster was migrated
                 api.mergePatch(
                         Job.class,
                         ObjectKey.of(job.get()),
@@ -173,7 +173,10 @@ public final class HelmChartController implements AutoCloseable {
         return watchingSecrets(chart);
     }
 
-    /** A Job eventually fails for good, for example at a site that is offline for days. */
+    /**
+     * Returns true if a failed Job is replaced: Helm itself did not fail, and the chart sets no {@code backOffLimit}. A Job can use up
+     * its retries, for example at a site that is offline for days.
+     */
     private static boolean isTriedAgain(Chart chart, Job failed) {
         boolean hasHelmFailed = failed.getStatus().getConditions().stream()
                 .anyMatch(condition -> "PodFailurePolicy".equals(condition.getReason()));

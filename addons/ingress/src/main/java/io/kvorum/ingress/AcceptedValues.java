@@ -11,14 +11,14 @@ import tools.jackson.databind.node.ObjectNode;
  * The values that Traefik runs with. They are stored, so that they stay in force while the HelmChartConfig is rejected.
  *
  * @param isUpgraded true if the cluster had the nginx ingress, which did not verify the certificates of backends
- * @param keepsPlacement true from that upgrade until the values change. nginx ignored the values that move Traefik off some nodes,
- *     after which it would no longer see the clients' addresses that allow lists check.
+ * @param keepsPlacement true from the upgrade from nginx until the values change. nginx ignored the values that move Traefik off some
+ *     nodes. If those values were applied, Traefik would no longer see the client addresses that allow lists check.
  */
 record AcceptedValues(ObjectNode values, boolean isUpgraded, boolean keepsPlacement) {
     private static final List<String> PLACEMENT =
             List.of("image", "hostNetwork", "nodeSelector", "affinity", "persistence", "certificatesResolvers");
 
-    /** The sections that the nginx ingress acted on, for an upgrade in which the others are rejected. */
+    /** Keeps only the sections of the values that the nginx ingress used, for an upgrade in which the other sections are rejected. */
     static AcceptedValues asNginxReadThem(ObjectNode values) {
         return new AcceptedValues(
                 values.deepCopy().retain("ports", "service", "providers", "logs", "accessLog", "additionalArguments"),

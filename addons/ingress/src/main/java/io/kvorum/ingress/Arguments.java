@@ -30,7 +30,7 @@ final class Arguments {
         }
     }
 
-    /** Adds an element to a list, which all earlier occurrences of the option form together. */
+    /** Adds an element to a list option. The list consists of the values of all earlier occurrences of the option. */
     void append(String name, String element) {
         List<String> elements = new ArrayList<>(values(name));
         elements.add(element);
@@ -38,7 +38,7 @@ final class Arguments {
         add(name, String.join(",", elements));
     }
 
-    /** Adds the values that have the names of options below the prefix. The others remain unread. */
+    /** Adds each value whose name matches a Traefik option below the prefix. The other values are not marked as read. */
     void addTree(String prefix, Values values) {
         JsonNode node = values.peek();
         if (node.isObject()) {
@@ -50,7 +50,10 @@ final class Arguments {
         }
     }
 
-    /** Any option of a section such as proxyProtocol turns the section on. */
+    /**
+     * Returns true if the values disable a section such as proxyProtocol. Passing any option of the section to Traefik would enable the
+     * section.
+     */
     private static boolean isSwitchedOff(Values values) {
         return values.key().equals("insecure") && Values.isFalse(values.peek());
     }
@@ -88,9 +91,10 @@ final class Arguments {
     }
 
     /**
-     * Adds a list of {@code --name=value}, {@code --name value} and {@code --name}.
+     * Adds a list of arguments in the forms {@code --name=value}, {@code --name value} and {@code --name}.
      *
-     * @return the names that the packaged Traefik does not know, which are left out unless another image may know them
+     * @return the option names that the packaged Traefik does not know; these options are omitted unless another image is used, which
+     *     may know them
      */
     List<String> addLiterally(Values list, boolean isPackagedImage) {
         List<Argument> given = new ArrayList<>();

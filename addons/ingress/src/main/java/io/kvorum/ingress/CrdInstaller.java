@@ -11,7 +11,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Installs the CustomResourceDefinitions of one API group. Not thread-safe. */
 final class CrdInstaller {
     private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/";
-    /** An empty list would make the next apply conflict with a manager named before-first-apply. */
+    /**
+     * A merge patch that gives up the ownership of a definition's fields. It keeps one managedFields entry, because an empty list would
+     * make the next apply conflict with a manager named before-first-apply.
+     */
     private static final String OWNING_NOTHING = """
             {"metadata": {
               "labels": {"app.kubernetes.io/managed-by": null},
@@ -33,12 +36,15 @@ final class CrdInstaller {
         return new CrdInstaller(api, "traefik-kinds.yaml", true);
     }
 
-    /** Other controllers share these, so they are created once and can then be replaced without conflicts. */
+    /**
+     * Returns the installer of the Gateway API definitions. Other controllers share these definitions, so they are created once and can
+     * then be replaced without conflicts.
+     */
     static CrdInstaller ofGatewayApi(ObjectApi api) {
         return new CrdInstaller(api, "gateway-kinds.yaml", false);
     }
 
-    /** Definitions that a user or a chart installed remain as they are. */
+    /** Installs or updates the definitions. Definitions that a user or a chart installed remain unchanged. */
     void ensure() {
         if (isInstalled) {
             return;

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
  * One entry of {@code ports}: a listener of Traefik, a port of its container, and possibly a port of its Service. Not thread-safe.
  */
 final class EntryPoint {
-    /** Serves the probes and the dashboard. */
+    /** The name of the entry point that serves the probes and the dashboard. */
     static final String INTERNAL = "traefik";
 
     private static final ObjectNode DEFAULTS = JsonTrees.ofYaml("""
@@ -23,7 +23,7 @@ final class EntryPoint {
             web: {port: 8000, exposedPort: 80, expose: {default: true}}
             websecure: {port: 8443, exposedPort: 443, expose: {default: true}}
             """);
-    /** Values with the names of Traefik's options. */
+    /** The keys of an entry point's values that have the same names as Traefik's options. */
     private static final List<String> OPTIONS = List.of(
             "asDefault",
             "allowACMEByPass",
@@ -56,7 +56,7 @@ final class EntryPoint {
         }
     }
 
-    /** As in Helm, null removes a default entry point. */
+    /** Returns the default and the configured entry points. As in Helm, a null value removes a default entry point. */
     static List<EntryPoint> all(Values ports) {
         Set<String> names = new LinkedHashSet<>(DEFAULTS.propertyNames());
         names.addAll(ports.peek().propertyNames());
@@ -78,12 +78,15 @@ final class EntryPoint {
         return "entryPoints." + name + "." + suffix;
     }
 
-    /** True if routes of applications are usually attached to it. */
+    /** Returns true if the routes of applications are usually attached to this entry point. */
     boolean servesHttp() {
         return protocol.equals("TCP") && !name.equals(INTERNAL) && !name.equals("metrics");
     }
 
-    /** Empty for all addresses. Outside the host's network, {@code hostIP} restricts the hostPort instead. */
+    /**
+     * Returns the address that Traefik listens on; empty for all addresses. Outside the host network, {@code hostIP} restricts the
+     * hostPort instead.
+     */
     String listenAddress(boolean isOnHostNetwork) {
         return isOnHostNetwork ? values.at("hostIP").text("") : "";
     }
@@ -93,7 +96,7 @@ final class EntryPoint {
                 option("address"),
                 "%s:%d/%s".formatted(listenAddress(isOnHostNetwork), port, protocol.toLowerCase(Locale.ROOT)));
         OPTIONS.forEach(key -> arguments.addTree(option(key), values.at(key)));
-        // chart versions differ in whether these are inside the http section
+        // chart versions differ in whether the options below are inside the http section
         for (Values section : List.of(values, values.at("http"))) {
             for (String key : List.of(
                     "middlewares",
@@ -127,7 +130,10 @@ final class EntryPoint {
         List.of("scheme", "permanent", "priority").forEach(key -> arguments.addTree(prefix + key, redirection.at(key)));
     }
 
-    /** Given a name, Traefik would redirect clients to its container's port. */
+    /**
+     * Returns the target of a redirect as an exposed port, such as {@code :443}. Given the name of an entry point, Traefik would
+     * redirect clients to the container port.
+     */
     static Optional<String> externalAddress(String target, List<EntryPoint> all) {
         if (target.matches(":\\d+")) {
             return Optional.of(target);
@@ -149,7 +155,7 @@ final class EntryPoint {
         return values.at("http3").at("enabled").flag(false) ? List.of(protocol, "UDP") : List.of(protocol);
     }
 
-    /** Names of ports have at most 15 characters. */
+    /** Returns the port's name, truncated because port names have at most 15 characters. */
     private String portName(String ofProtocol) {
         String full = name.toLowerCase(Locale.ROOT) + (ofProtocol.equals(protocol) ? "" : "-http3");
         return full.substring(0, Math.min(15, full.length())).replaceFirst("-+$", "");

@@ -25,9 +25,9 @@ public final class HelmChartConfig extends GenericKubernetesResource implements 
     private static final long serialVersionUID = 1;
 
     /**
-     * Merges {@code valuesContent}, {@code values} and {@code valuesSecrets}, of which the later ones take precedence.
+     * Merges {@code valuesContent}, {@code values} and {@code valuesSecrets}; a later field takes precedence over an earlier one.
      *
-     * @throws InvalidValues if one of them is not a YAML map, or a Secret is missing
+     * @throws InvalidValues if one of these sources is not a YAML map, or a Secret is missing
      */
     ObjectNode chartValues(ObjectApi api) {
         JsonNode spec = Json.of(this).path("spec");

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** Turns the values into Traefik's command line. Single-use. */
 final class InstallConfiguration {
     static final String RETRY_MIDDLEWARE = "kvorum-retry";
-    /** Defines that middleware for the file provider. */
+    /** The name of the file that defines the retry middleware for Traefik's file provider. */
     static final String RETRY_FILE = "kvorum.yml";
 
     private static final String CRD = "providers.kubernetescrd";
@@ -77,7 +77,10 @@ final class InstallConfiguration {
         return true;
     }
 
-    /** The chart has had two forms: {@code logs.general} and {@code logs.access}, and {@code log} and {@code accessLog}. */
+    /**
+     * Adds the logging options from both forms that the chart has had: {@code logs.general} with {@code logs.access}, and {@code log}
+     * with {@code accessLog}.
+     */
     private void addLogs() {
         arguments.addTree("log", values.at("logs").at("general"));
         arguments.addTree("log", values.at("log"));
@@ -106,7 +109,7 @@ final class InstallConfiguration {
                 .forEach(child -> arguments.addTree("metrics." + child.key(), child));
     }
 
-    /** The reasons are in docs/decisions/traefik.md. */
+    /** Adds Kvorum's default options. The reasons for these defaults are in docs/decisions/traefik.md. */
     private void addDefaults(boolean trustsBackends) {
         arguments.addIfAbsent("log.level", "INFO");
         arguments.addIfAbsent("global.checkNewVersion", false);
@@ -117,7 +120,7 @@ final class InstallConfiguration {
             arguments.addIfAbsent("serversTransport.insecureSkipVerify", true);
         }
         if (!hasOwnFileProvider) {
-            // in a directory Traefik finds each file of a ConfigMap twice, and warns of it
+            // given a directory, Traefik finds each file of a ConfigMap twice and logs a warning
             boolean hasContent = values.at("providers").at("file").at("enabled").flag(false);
             arguments.add(
                     hasContent ? "providers.file.directory" : "providers.file.filename",
@@ -157,7 +160,7 @@ final class InstallConfiguration {
         return arguments.has("certificatesresolvers");
     }
 
-    /** True if Traefik serves an IngressRoute in its own namespace that has no class and no further labels. */
+    /** Returns true if Traefik serves an IngressRoute that is in Traefik's namespace and has no class and no additional labels. */
     boolean servesOwnRoutes() {
         return arguments.has(CRD)
                 && !arguments.has("configfile")

@@ -27,7 +27,10 @@ final class Installation {
     private static final String RECORD_NAME = "traefik-release";
     private static final String RECORD =
             Manifest.of("v1", "Secret", RECORD_NAME).path();
-    /** The objects that show whose Traefik a cluster has. The nginx ingress had them too, without a record. */
+    /**
+     * The objects that show who installed the cluster's Traefik. The nginx ingress had these objects too, but did not record them in a
+     * Secret.
+     */
     private static final List<String> MAIN_OBJECTS = Stream.of(
                     Manifest.of("apps/v1", "Deployment", Names.TRAEFIK),
                     Manifest.of("apps/v1", "DaemonSet", Names.TRAEFIK),
@@ -35,7 +38,7 @@ final class Installation {
                     Manifest.of("networking.k8s.io/v1", "IngressClass", Names.TRAEFIK))
             .map(Manifest::path)
             .toList();
-    /** Never changed or deleted: it holds the ACME account and certificates. */
+    /** The kind of object that is never changed or deleted, because the claim's volume holds the ACME account and certificates. */
     private static final String CLAIM = "PersistentVolumeClaim";
 
     private static final Set<Integer> REJECTED = Set.of(400, 422);
@@ -90,7 +93,7 @@ final class Installation {
         return paths;
     }
 
-    /** @throws InvalidValues if the API rejects an object, or a user has one of that name */
+    /** @throws InvalidValues if the API rejects an object, or a user's object already has the same name */
     void validate(List<Manifest> manifests) {
         for (Manifest manifest : manifests) {
             Optional<JsonNode> live = api.findAt(manifest.path());
@@ -120,7 +123,10 @@ final class Installation {
         }
     }
 
-    /** Server-side apply rejects an unknown field or a wrong type with a 500 that has no reason. */
+    /**
+     * Returns true if the response means that the API rejected the object. Server-side apply rejects an unknown field or a wrong type
+     * with status 500 and no reason.
+     */
     private static boolean isRejection(int code, Status status) {
         return REJECTED.contains(code)
                 || (code == 500

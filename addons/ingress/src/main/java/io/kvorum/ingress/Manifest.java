@@ -59,7 +59,7 @@ record Manifest(String path, ObjectNode object) {
         return this;
     }
 
-    /** The labels that identify the object remain. */
+    /** Adds labels without overwriting the labels that identify the object. */
     void addLabels(ObjectNode labels) {
         labels.properties()
                 .forEach(label -> object.withObject("/metadata/labels").putIfAbsent(label.getKey(), label.getValue()));

@@ -20,7 +20,10 @@ final class Names {
 
     private Names() {}
 
-    /** Pods lack {@link #MANAGER_LABEL}: the anti-affinity of the nginx pods that they replace selects it. */
+    /**
+     * Returns the labels of Traefik's pods. They omit {@link #MANAGER_LABEL}, because the anti-affinity of the nginx pods that Traefik
+     * replaces selects that label.
+     */
     static ObjectNode podLabels() {
         return Json.object().put(NAME_LABEL, TRAEFIK).put(INSTANCE_LABEL, INSTANCE);
     }

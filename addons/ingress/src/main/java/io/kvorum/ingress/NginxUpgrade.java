@@ -22,8 +22,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Replaces the nginx ingress of earlier releases without closing a port. Its pods serve their last routes on each node until Traefik
- * is ready there, which may be only after that node's upgrade has brought the image. Not thread-safe.
+ * Replaces the nginx ingress of earlier releases without closing a port. On each node, the nginx pod keeps serving its last routes until
+ * Traefik is ready there. Traefik may become ready only after the node's upgrade has provided the Traefik image. Not thread-safe.
  */
 final class NginxUpgrade {
     private static final ObjectKey ROUTES = new ObjectKey(Names.NAMESPACE, "ingress-routes");
@@ -44,7 +44,7 @@ final class NginxUpgrade {
         this.reportedAt = nanoTime.getAsLong();
     }
 
-    /** Called while the upgrade is pending; returns true once per interval. */
+    /** Returns true once per interval, when the stalled upgrade should be reported. Called while the upgrade is pending. */
     boolean isStallReportDue() {
         long now = nanoTime.getAsLong();
         if (now - reportedAt < STALL_REPORT_INTERVAL.toNanos()) {
@@ -60,7 +60,10 @@ final class NginxUpgrade {
                 .isPresent();
     }
 
-    /** Selectors cannot change, so the Deployment is deleted without its pods. Returns true once it is gone. */
+    /**
+     * Deletes the nginx Deployment but keeps its pods, because the selector of a Deployment cannot change. Returns true once the
+     * Deployment is gone.
+     */
     boolean releaseDeployment() {
         Optional<Deployment> deployment = api.find(Deployment.class, Names.KEY)
                 .filter(found -> !found.getSpec().getSelector().getMatchLabels().containsKey(Names.INSTANCE_LABEL));
@@ -73,7 +76,7 @@ final class NginxUpgrade {
         return !replicaSets(OLDEST_LABELS).isEmpty() && !isTraefikAvailable();
     }
 
-    /** Puts the nginx pods of the nodes without a ready Traefik behind the new Service, and takes the others out. */
+    /** Labels the nginx pods so that the new Service selects only those on nodes without a ready Traefik pod. */
     void route(List<Pod> pods) {
         Set<String> served = pods.stream()
                 .filter(pod -> TraefikController.isTraefik(pod) && PodState.isReady(pod))
@@ -105,7 +108,10 @@ final class NginxUpgrade {
                 });
     }
 
-    /** The Secret goes last, because it shows that the upgrade is pending. */
+    /**
+     * Deletes the nginx ReplicaSets and the Secret with the nginx routes. The Secret is deleted last, because it shows that the upgrade
+     * is pending.
+     */
     void removeNginx() {
         Stream.of(LABELS, OLDEST_LABELS)
                 .flatMap(labels -> replicaSets(labels).stream())

@@ -20,7 +20,7 @@ final class Placement {
     private final boolean isDaemonSet;
     private final boolean isOnePerNode;
 
-    /** @param hasAcme several instances cannot share an ACME account and its challenges */
+    /** @param hasAcme true if Traefik uses ACME; several instances cannot share an ACME account and its challenges */
     Placement(Values values, boolean hasAcme) {
         this.values = values;
         Values kind = values.at("deployment").at("kind");
@@ -68,9 +68,10 @@ final class Placement {
     }
 
     /**
-     * A node that is cordoned or lost counts while it has a pod: with fewer replicas, the pod of any other node might be removed.
+     * Returns the number of Traefik replicas. A cordoned or lost node counts while it has a Traefik pod: with fewer replicas, the pod on
+     * any other node might be removed.
      *
-     * @param nodesWithPod names of nodes
+     * @param nodesWithPod the names of the nodes that run a Traefik pod
      */
     int replicas(ObjectNode podSpec, List<Node> nodes, Set<String> nodesWithPod) {
         int given = values.at("deployment").at("replicas").number(1);

@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
  * @param unsupported the names of the values that have no effect
  */
 record Release(List<Manifest> manifests, List<String> unsupported, boolean hasGatewayApi) {
-    /** Sections in which an ignored value may leave something open that the user meant to close. */
+    /** The sections of the values in which an ignored value may allow access that the user meant to restrict. */
     private static final Pattern RESTRICTING = Pattern.compile(
             "(ports|providers|service|tlsOptions|tlsStore|ingressRoute|ingressClass|gateway|gatewayClass|api|core|certificatesResolvers"
                     + "|certResolvers|additionalArguments|globalArguments|experimental|extraObjects|rbac|hub|ssl)\\b.*");
-    /** Except these, which only open something. */
+    /** The values in the restricting sections that only allow access and never restrict it. */
     private static final Pattern OPENING =
             Pattern.compile("ports\\.[^.]+\\.expose\\..*|service\\.additionalServices\\..*|rbac\\.aggregateTo");
 

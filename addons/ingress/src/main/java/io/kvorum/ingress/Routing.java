@@ -48,7 +48,10 @@ final class Routing {
         return manifest;
     }
 
-    /** A default class is written into new Ingresses, and would take them from a controller that serves those without a class. */
+    /**
+     * Adds the IngressClass. A default class is written into new Ingresses, so another controller that serves Ingresses without a class
+     * would no longer serve them.
+     */
     private void addIngressClass(Values ingressClass, boolean isOnlyClass) {
         if (ingressClass.at("enabled").flag(true)) {
             Manifest manifest = add(

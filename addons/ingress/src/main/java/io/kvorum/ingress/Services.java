@@ -14,7 +14,7 @@ final class Services {
 
     private Services() {}
 
-    /** @param isLocal true if each node has a pod, which then sees the clients' addresses */
+    /** @param isLocal true if each node has a Traefik pod, which then sees the client addresses */
     static Optional<Manifest> main(Values service, List<EntryPoint> entryPoints, boolean isLocal) {
         Manifest manifest = selecting(Names.TRAEFIK).describedBy(service);
         ObjectNode annotations = manifest.object().withObject("/metadata/annotations");

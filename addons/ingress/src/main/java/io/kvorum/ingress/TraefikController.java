@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Traefik installed as the HelmChartConfig {@code traefik} describes it. One per leadership, created before the informers start.
- * Reads nodes, pods and that configuration; writes Traefik's objects and events.
+ * Keeps Traefik installed as the HelmChartConfig {@code traefik} specifies. One instance per leader term, created before the informers
+ * start. Reads nodes, pods and that HelmChartConfig; writes Traefik's objects and events.
  */
 public final class TraefikController implements AutoCloseable {
     /** The name for {@code --disable}. */
@@ -40,12 +40,15 @@ public final class TraefikController implements AutoCloseable {
             "Traefik is not ready on all nodes, and nginx does not apply route changes on the others; check the Traefik pods and the events of its HelmChartConfig in kube-system";
     private static final Duration UNTIL_SERVED = Duration.ofMillis(200);
     private static final Duration DURING_UPGRADE = Duration.ofSeconds(2);
-    /** Watching all Secrets would take much memory. */
+    /** The polling interval for Secrets with values. Watching all Secrets would use too much memory. */
     private static final Duration SECRET_POLL = Duration.ofSeconds(15);
-    /** Recreates deleted objects. */
+    /** The interval of the periodic reconciliation that recreates deleted objects. */
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
-    /** The number of replicas depends on all nodes, so changes of nodes are handled together, less often in a larger cluster. */
+    /**
+     * The work queue key for all node changes. The number of replicas depends on all nodes, so node changes are handled together, and
+     * less often in a larger cluster.
+     */
     private static final ObjectKey NODES = ObjectKey.ofCluster("nodes");
 
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(20);
@@ -59,7 +62,7 @@ public final class TraefikController implements AutoCloseable {
     private final CrdInstaller gatewayKinds;
     private final Informer<Node> nodes;
     private final Informer<Pod> pods;
-    /** Apart from the informers that controllers wait for, because the Helm controller and its kinds may be disabled. */
+    /** Informers that are separate from those that controllers wait for, because the Helm controller and its kinds may be disabled. */
     private final Informers optionalInformers;
 
     private final EventRecorder events;

@@ -48,7 +48,7 @@ final class Values {
         return node;
     }
 
-    /** Null and empty values are not set, as in the chart's own defaults. */
+    /** Returns true if the value is set. Null and empty values count as unset, as in the chart's own defaults. */
     boolean isSet() {
         boolean isEmpty = node.isContainer()
                 ? node.isEmpty()

@@ -19,7 +19,7 @@ final class ValuesReview {
     private final Installation installation;
     private final CrdInstaller gatewayKinds;
     private final EventRecorder events;
-    /** The last warning, with the resourceVersion of the object that it is about. */
+    /** The last warning, with the resourceVersion of the object that the warning concerns. */
     private String reported = "";
 
     ValuesReview(ObjectApi api, Installation installation, CrdInstaller gatewayKinds, EventRecorder events) {
@@ -36,7 +36,10 @@ final class ValuesReview {
         }
     }
 
-    /** Returns the configured values if they can be applied, or else the previous ones. Without either, Traefik is not installed. */
+    /**
+     * Returns the configured values if they can be applied, or else the previous values. If neither is available, Traefik is not
+     * installed.
+     */
     Optional<Choice> choose(Optional<HelmChartConfig> config, ClusterState site, boolean isUpgrading) {
         Optional<AcceptedValues> previous = installation.acceptedValues();
         if (config.isEmpty() && previous.isPresent() && !isConfigurationServed()) {
@@ -75,7 +78,10 @@ final class ValuesReview {
         return isUpgrading ? "nginx keeps serving its last routes" : "Traefik is not installed";
     }
 
-    /** While the kind is not served, a missing object does not mean that the user has deleted it. */
+    /**
+     * Returns true if the API serves the HelmChartConfig kind. While the kind is not served, a missing HelmChartConfig does not mean
+     * that the user has deleted it.
+     */
     private boolean isConfigurationServed() {
         return api.findAt(ApiResource.of(HelmChartConfig.class).pathIn(Names.NAMESPACE))
                 .isPresent();
@@ -92,7 +98,7 @@ final class ValuesReview {
     }
 
     private void validate(Release release, AcceptedValues values) {
-        // nginx ignored such values as well, so the upgrade opens nothing
+        // nginx also ignored unsupported values that restrict access, so the upgrade allows no new access
         if (!release.restricting().isEmpty() && !values.keepsPlacement()) {
             throw new InvalidValues(
                     "unsupported values that could restrict access: " + String.join(", ", release.restricting()));

@@ -17,7 +17,7 @@ final class Workload {
 
     static final String FILE_PROVIDER_DIRECTORY = "/etc/traefik/dynamic";
     static final String FILE_PROVIDER = "traefik-file-provider";
-    /** Served by an IngressRoute, so it responds only after Traefik has read its custom resources. */
+    /** A path that an IngressRoute serves, so it responds only after Traefik has read its custom resources. */
     static final String STARTUP_PATH = "/started";
 
     private static final ObjectNode DEFAULTS = JsonTrees.ofYaml("""
@@ -150,7 +150,7 @@ final class Workload {
                 JsonTrees.merge(defaults.withObjectProperty(key), values.at(key).map()));
     }
 
-    /** By default there is no emptyDir, for which kubectl drain would need a further flag. */
+    /** Builds the pod's volumes. By default there is no emptyDir volume, because kubectl drain would need an additional flag for it. */
     private void buildVolumes() {
         if (!configuration.hasOwnFileProvider()) {
             mount("file-provider", FILE_PROVIDER_DIRECTORY)
@@ -185,7 +185,7 @@ final class Workload {
         boolean isPersistent = persistence.at("enabled").flag(false);
         String name = persistence.at("name").text("data");
         String path = persistence.at("path").text("/data");
-        // init containers from K3s runbooks mount it to set the mode of acme.json
+        // init containers from K3s runbooks mount this volume to set the file mode of acme.json
         if (!isPersistent
                 && !configuration.hasAcme()
                 && !deployment.at("initContainers").isSet()) {
@@ -240,7 +240,7 @@ final class Workload {
         return metadata;
     }
 
-    /** A node's new pod starts alongside the old one, unless both need the same host port. */
+    /** Returns the update strategy: a node's new pod starts alongside the old one, unless both need the same host port. */
     private ObjectNode strategy() {
         ObjectNode strategy = values.at("updateStrategy").map();
         if (!strategy.path("type").asString("RollingUpdate").equals("RollingUpdate")) {

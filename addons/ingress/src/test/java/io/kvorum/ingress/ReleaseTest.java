@@ -60,7 +60,7 @@ class ReleaseTest {
     }
 
     @Test
-    void byDefaultEachNodeHasAPodThatSeesTheClients() {
+    void byDefaultEachNodeHasAPodAndTheExternalTrafficPolicyIsLocal() {
         Release release = release("");
 
         assertThat(replicas(release)).isEqualTo(2);
@@ -73,7 +73,7 @@ class ReleaseTest {
     }
 
     @Test
-    void aCordonedNodeCountsWhileItHasAPod() {
+    void cordonedNodeCountsTowardsTheReplicasWhileItHasATraefikPod() {
         List<Node> nodes = List.of(
                 node("with", "{unschedulable: true}"),
                 node("without", "{unschedulable: true}"),
@@ -94,7 +94,7 @@ class ReleaseTest {
                 "nodeSelector: {name: a}",
                 "additionalArguments: [--certificatesresolvers.le.acme.tlschallenge]"
             })
-    void withFewerPodsEveryNodeForwards(String values) {
+    void externalTrafficPolicyIsClusterWithFewerPodsThanNodes(String values) {
         assertThat(replicas(release(values))).isEqualTo(1);
         assertThat(trafficPolicy(release(values))).isEqualTo("Cluster");
     }
@@ -200,7 +200,7 @@ class ReleaseTest {
     }
 
     @Test
-    void anotherImageMayKnowOtherOptions() {
+    void customImageMayUseUnknownOptions() {
         Release release = release("{image: {repository: ghcr.io/a/traefik, tag: v4}, additionalArguments: [--new=1]}");
 
         assertThat(container(release).path("image").asString()).isEqualTo("ghcr.io/a/traefik:v4");

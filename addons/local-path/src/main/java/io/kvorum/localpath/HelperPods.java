@@ -72,7 +72,10 @@ final class HelperPods {
         api.delete(run(pod(Script.SETUP, target)), ObjectApi.Dependents.BACKGROUND);
     }
 
-    /** The pod remains until the volume is gone, so that a retry does not repeat a script that has succeeded. */
+    /**
+     * Runs the teardown script in a helper pod. The pod remains until the volume is gone, so that a retry does not repeat a script that
+     * has succeeded.
+     */
     void tearDown(Target target, PersistentVolume volume) {
         ObjectNode pod = pod(Script.TEARDOWN, target);
         pod.withObject("/metadata")
@@ -144,7 +147,7 @@ final class HelperPods {
                 .put("name", "data")
                 .putObject("hostPath")
                 .put("path", target.place().root())
-                // the root of a share is missing where the share is not mounted
+                // the root directory of a shared file system is missing on a node that has not mounted it
                 .put("type", target.isOnShare() ? "Directory" : "DirectoryOrCreate");
         spec.withArray("/volumes")
                 .addObject()

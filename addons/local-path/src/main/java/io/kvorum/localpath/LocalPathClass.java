@@ -7,7 +7,9 @@ import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 final class LocalPathClass {
     static final String NAME = "local-path";
     static final String PROVISIONER = "rancher.io/local-path";
-    /** The StorageClass annotation that selects {@code local} or {@code hostPath} volumes, unless a claim does. */
+    /**
+     * The StorageClass annotation that selects {@code local} or {@code hostPath} volumes, unless the claim selects a volume type itself.
+     */
     static final String VOLUME_TYPE = "defaultVolumeType";
 
     private LocalPathClass() {}

@@ -45,7 +45,10 @@ final class LocalStorageSetup {
                         .anyMatch(fields -> MANIFESTS.equals(fields.getManager())));
     }
 
-    /** K3s's class does not set allowVolumeExpansion. An explicit false is kept. */
+    /**
+     * Returns the StorageClass with volume expansion allowed, because K3s's class does not set allowVolumeExpansion. An explicit false
+     * is kept.
+     */
     private static StorageClass growing(StorageClass found) {
         return found.getAllowVolumeExpansion() == null && LocalPathClass.PROVISIONER.equals(found.getProvisioner())
                 ? new StorageClassBuilder(found).withAllowVolumeExpansion(true).build()
@@ -53,8 +56,8 @@ final class LocalStorageSetup {
     }
 
     /**
-     * Removes K3s's provisioner, which came from a snapshot and would create and delete each volume a second time. Its Addon is deleted
-     * too, so that K3s recreates both if the cluster is migrated back.
+     * Removes K3s's provisioner, which came from a snapshot and would create and delete each volume a second time. Also deletes the
+     * provisioner's Addon, so that K3s recreates the Addon and the provisioner if the cluster is migrated back.
      */
     private void replace(Deployment ofK3s) {
         api.deleteAt(ADDON, new HashMap<>(Map.of("kind", "DeleteOptions", "apiVersion", "v1")));

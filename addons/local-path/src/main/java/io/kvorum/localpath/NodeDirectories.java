@@ -40,7 +40,10 @@ final class NodeDirectories {
         return isLimited(client.raw(request, "PUT", Map.of()));
     }
 
-    /** The parent directory must exist; it is missing if the share is not mounted. */
+    /**
+     * Creates a volume directory on a shared file system. The parent directory must exist; it is missing if the file system is not
+     * mounted.
+     */
     void makeOnShare(HelperPods.Target target) {
         if (helperPods.isCustom(HelperPods.Script.SETUP)) {
             helperPods.setUp(target);
@@ -49,7 +52,7 @@ final class NodeDirectories {
         }
     }
 
-    /** Succeeds if the directory does not exist. */
+    /** Deletes a volume's directory on the node. Succeeds if the directory does not exist. */
     void remove(PersistentVolume volume, String node, String path) {
         VolumeDirectory place = paths.placeOf(path);
         if (helperPods.isCustom(HelperPods.Script.TEARDOWN)) {
@@ -105,7 +108,10 @@ final class NodeDirectories {
                 .findFirst();
     }
 
-    /** An older kubelet, which supports only directories named after their volume, rejects others because {@code in} is missing. */
+    /**
+     * Returns the request path for a volume directory on the node. An older kubelet supports only directories that are named after their
+     * volume, and rejects a request for any other directory because {@code in} is missing.
+     */
     private static String path(String node, VolumeDirectory place) {
         String agent = "/api/v1/nodes/%s/proxy/localVolumes/".formatted(node);
         return place.isNamedAfterVolume()

@@ -77,7 +77,7 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
         };
     }
 
-    /** A missing entry is empty, as in Go. */
+    /** Returns the entry of the claim's metadata that the template action selects. A missing entry is empty, as in Go. */
     private String entry(String action, ObjectMeta claim) {
         Matcher entry = ENTRY.matcher(action);
         if (!entry.matches()) {

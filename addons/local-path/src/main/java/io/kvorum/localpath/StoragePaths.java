@@ -50,7 +50,8 @@ final class StoragePaths {
     }
 
     /**
-     * The storage path that the class names, or else one of the node's, always the same for the same volume.
+     * Returns the storage path that the StorageClass names, or else one of the node's storage paths. The same volume always gets the
+     * same path.
      *
      * @throws IllegalStateException if the node has no storage paths, or the ConfigMap is invalid
      */
@@ -119,7 +120,10 @@ final class StoragePaths {
         return ofClass.isObject() ? ofClass : config;
     }
 
-    /** Ignores case, as K3s's provisioner does; its documentation spells some fields in two ways. */
+    /**
+     * Returns a field of the object, ignoring the case of its name, as K3s's provisioner does. That provisioner's documentation spells
+     * some fields in two ways.
+     */
     private static JsonNode field(JsonNode object, String name) {
         return object.properties().stream()
                 .filter(each -> each.getKey().equalsIgnoreCase(name))

@@ -61,8 +61,8 @@ final class VolumeDeleter {
     }
 
     /**
-     * Returns true if the volume needs work. A missing finalizer is added only when the volume is first seen, because another
-     * provisioner with this name would keep removing it.
+     * Returns true if the volume needs reconciliation. A missing finalizer is added only when the volume is first seen, because another
+     * provisioner with the same name would keep removing the finalizer.
      */
     static boolean concerns(PersistentVolume volume, boolean isNew) {
         boolean isHeldWrongly = isHeld(volume) != isToBeHeld(volume);
@@ -83,7 +83,7 @@ final class VolumeDeleter {
                 && (!isBeingDeleted(volume) || isHeld(volume));
     }
 
-    /** Returns true if the volume is to be deleted and its deleted claim had this claim's name. */
+    /** Returns true if the volume is to be deleted and belonged to an earlier claim with the same name as this claim. */
     static boolean isOfEarlierClaim(PersistentVolume volume, PersistentVolumeClaim claim) {
         ObjectReference holder = volume.getSpec().getClaimRef();
         return isOurs(volume)
@@ -112,8 +112,8 @@ final class VolumeDeleter {
     }
 
     /**
-     * A volume that is deleted before it was ever bound, such as one from a backup, keeps its directory. No finalizer can be added to a
-     * terminating volume.
+     * Returns true if the volume should have the finalizer. A volume that is deleted before it was ever bound, such as one from a
+     * backup, keeps its directory. No finalizer can be added to a terminating volume.
      */
     private static boolean isToBeHeld(PersistentVolume volume) {
         if (!goesWithItsClaim(volume)) {
@@ -124,7 +124,7 @@ final class VolumeDeleter {
         return !isBeingDeleted(volume) || (isHeld(volume) && !neverHadClaim);
     }
 
-    /** A user who reclaims a volume clears its claim reference. */
+    /** Returns true if the claim reference has a UID. A user who reclaims a volume clears its claim reference. */
     private static boolean hadClaim(@Nullable ObjectReference holder) {
         return holder != null && holder.getUid() != null && !holder.getUid().isEmpty();
     }
@@ -141,8 +141,9 @@ final class VolumeDeleter {
     }
 
     /**
-     * Deleting data is irreversible. This write succeeds only while this server is the leader and has quorum, and returns the current
-     * volume in case a user has reclaimed it.
+     * Records in the volume's status that the irreversible deletion of its data starts. This write succeeds only while this server is
+     * the leader and has quorum. Returns the current volume; empty if it is no longer to be deleted, for example because a user has
+     * reclaimed it.
      */
     private Optional<PersistentVolume> announce(PersistentVolume seen) {
         String message = "deletion of its directory started at " + clock.instant();
@@ -209,7 +210,10 @@ final class VolumeDeleter {
         }
     }
 
-    /** Users copy a PersistentVolume to give its data to another claim, and then delete the old one. */
+    /**
+     * Returns true if another PersistentVolume uses this directory or one below it. Users copy a PersistentVolume to give its data to
+     * another claim, and then delete the original.
+     */
     private boolean isNamedByAnother(PersistentVolume volume, String path) {
         return volumes.byIndex(BY_DIRECTORY, path).stream()
                 .anyMatch(other -> !ObjectKey.of(other).equals(ObjectKey.of(volume)));

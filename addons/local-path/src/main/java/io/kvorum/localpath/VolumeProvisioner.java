@@ -121,7 +121,10 @@ final class VolumeProvisioner {
                 "Successfully provisioned volume %s on node %s; %s".formatted(name, on, aboutSize(isLimited)));
     }
 
-    /** A recreated claim may get the directory of the previous claim with its name. New data would then be deleted with the old. */
+    /**
+     * Rejects a directory that is about to be deleted. A recreated claim may get the directory of the previous claim with the same name,
+     * and its new data would then be deleted with the old data.
+     */
     private void rejectWhatIsToBeRemoved(PersistentVolumeClaim claim, Node node, VolumeDirectory place) {
         api.client().persistentVolumes().list().getItems().stream()
                 .filter(volume ->
@@ -167,7 +170,7 @@ final class VolumeProvisioner {
         }
     }
 
-    /** Uses K3s's naming, so that users can find a claim's data by its name. */
+    /** Returns the name of a volume's directory in K3s's format, so that users can find a claim's data by the claim's name. */
     private static String directoryName(String volume, ObjectKey claim) {
         String full = volume + "_" + claim.namespace() + "_" + claim.name();
         return full.length() > LONGEST_NAME ? volume : full;

@@ -39,7 +39,7 @@ final class VolumeResizer {
         return Result.done();
     }
 
-    /** If the node was deleted, so was the directory. */
+    /** Sets the size limit of the volume's directory. If the node was deleted, the directory no longer exists. */
     private boolean limit(PersistentVolume volume, long bytes) {
         Optional<String> path = VolumeDeleter.pathOf(volume);
         Optional<Node> node =

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeSamples {
     /** The maximum age of a response, and the minimum interval between scrapes of a node. */
     private static final Duration FRESH = Duration.ofSeconds(10);
-    /** An older sample is not used. */
+    /** The maximum age of a sample that is still used. */
     private static final Duration STALE = Duration.ofMinutes(2);
 
     private static final Duration FIRST_WINDOW = Duration.ofSeconds(1);
@@ -56,7 +56,7 @@ final class NodeSamples {
         }
     }
 
-    /** Also true after the clock was set back. */
+    /** Returns true if the sample is older than the given age, or if the clock was set back since the sample. */
     private static boolean isOlder(ResourceSample reading, Instant now, Duration age) {
         return reading.at().plus(age).isBefore(now) || reading.at().isAfter(now);
     }

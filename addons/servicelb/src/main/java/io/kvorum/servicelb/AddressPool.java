@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The IPv4 addresses that can be assigned to Services as virtual IPs. Immutable. */
 public record AddressPool(List<Range> ranges) {
     public static final AddressPool NONE = new AddressPool(List.of());
-    /** In a larger network, the first and last addresses are not host addresses. */
+    /** The longest prefix length of a network whose first and last addresses are not host addresses. */
     private static final int LONGEST_PREFIX_WITH_ENDS = 30;
 
     private static final int IPV4_BITS = 32;

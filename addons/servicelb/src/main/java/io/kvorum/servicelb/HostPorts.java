@@ -25,7 +25,7 @@ final class HostPorts {
 
     private HostPorts() {}
 
-    /** @param holder the port's user, for messages */
+    /** @param holder the pod, process or Service that uses the port, for messages */
     record Taken(String node, NodePort port, String holder) {}
 
     static boolean areIn(Pod pod) {

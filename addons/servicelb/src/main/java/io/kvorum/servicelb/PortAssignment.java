@@ -48,7 +48,7 @@ final class PortAssignment {
     private final Map<ObjectKey, Set<String>> nodesOfEndpoints;
     private final LoadBalancerSettings offer;
     private final VirtualAssignment virtual;
-    /** The user of each port, by node. */
+    /** The holder of each port that is in use, by node. */
     private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
     /** The ports assigned to Services, by node. */
     private final Map<String, List<NodePort>> served = new HashMap<>();
@@ -73,7 +73,9 @@ final class PortAssignment {
                 && service.getMetadata().getDeletionTimestamp() == null;
     }
 
-    /** Services of another controller name its load balancer class. */
+    /**
+     * Returns true if this controller handles the Service. A Service for another controller names that controller's load balancer class.
+     */
     static boolean isOurs(Service service) {
         return service.getSpec().getLoadBalancerClass() == null || VirtualAssignment.isOfClass(service);
     }
@@ -117,7 +119,7 @@ final class PortAssignment {
         return outcomes;
     }
 
-    /** After {@link #serve(List)}. */
+    /** Returns the ports that are assigned to Services on the node. Call it after {@link #serve(List)}. */
     List<NodePort> servedAt(Node node) {
         return served.getOrDefault(name(node), List.of());
     }
@@ -167,8 +169,9 @@ final class PortAssignment {
     }
 
     /**
-     * Any server may take over the virtual IP, so a Service with the Local policy needs pods on all servers. Once it has the address, a
-     * restarting server does not withdraw it.
+     * Returns true if the Service is reachable at the servers' virtual IP. Any server may take over the virtual IP, so a Service with
+     * the Local traffic policy needs pods on all servers. Once the Service has the address, it keeps the address while a server
+     * restarts.
      */
     private boolean isOpenAtServers(String virtualAddress, Service service) {
         Stream<Node> servers =
@@ -200,7 +203,10 @@ final class PortAssignment {
         return true;
     }
 
-    /** A Service with the Local policy is reachable where its pods are. It keeps its ports on other nodes too, because pods may return. */
+    /**
+     * Returns true if the Service is reachable on the node. A Service with the Local traffic policy is reachable only on nodes that run
+     * its pods. It keeps its ports on other nodes too, because its pods may return there.
+     */
     private boolean isOpen(Node node, Service service) {
         return !isLocal(service)
                 || nodesOfEndpoints

@@ -17,7 +17,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Records on each Node which of its ports Services hold, so that pods with such a hostPort are not scheduled there. Thread-safe. */
+/**
+ * Records on each Node the ports that Services use there, so that pods with one of these ports as a hostPort are not scheduled to that
+ * node. Thread-safe.
+ */
 public final class PortReservations {
     private final ObjectApi api;
 
@@ -37,7 +40,7 @@ public final class PortReservations {
         return loop;
     }
 
-    /** Omits the ports of pods that were bound to a node where a Service already held them. */
+    /** Returns the pods' host ports, without those that a Service already held on the node when the pod was bound. */
     static List<HostPorts.Taken> withoutReserved(List<HostPorts.Taken> ofPods, List<Node> nodes) {
         Map<String, Set<String>> reserved = new HashMap<>();
         nodes.forEach(node -> reserved.put(node.getMetadata().getName(), LoadBalancerPorts.of(node)));

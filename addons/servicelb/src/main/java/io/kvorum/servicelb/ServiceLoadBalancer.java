@@ -39,7 +39,10 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     /** The only work queue key, because one Service's ports affect all others. */
     private static final ObjectKey ALL = ObjectKey.ofCluster("services");
 
-    /** An assignment visits every node, so a larger cluster handles more changes in each. */
+    /**
+     * The pause between assignments, per node. An assignment visits every node, so a larger cluster combines more changes into one
+     * assignment.
+     */
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
 
     private static final String INDEX = "servicelb";

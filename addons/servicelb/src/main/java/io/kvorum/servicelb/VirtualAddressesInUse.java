@@ -41,7 +41,7 @@ public final class VirtualAddressesInUse {
                 .toList();
     }
 
-    /** Other Services have node addresses, which may be in the pool by mistake. */
+    /** Returns the virtual IPs of a Service that uses the pool. Other Services have node addresses, which may be in the pool by mistake. */
     private Stream<String> addresses(Service service) {
         return PortAssignment.isBalanced(service) && VirtualAssignment.isMeant(pool, service)
                 ? PortAssignment.addresses(service).stream()
@@ -50,7 +50,7 @@ public final class VirtualAddressesInUse {
                 : Stream.empty();
     }
 
-    /** Without duplicates. */
+    /** Returns the virtual IPs that are currently in use, without duplicates. */
     public List<InetAddress> now() {
         return now;
     }

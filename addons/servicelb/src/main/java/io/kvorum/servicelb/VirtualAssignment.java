@@ -27,10 +27,10 @@ final class VirtualAssignment {
     private final AddressPool pool;
     /** Node addresses that are in the pool by mistake. Claiming one would disconnect its node. */
     private final Set<String> ofNodes;
-    /** The user of each port, by address. */
+    /** The Service that uses each port, by address. */
     private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
 
-    /** @param services all Services, so that a requested address is never assigned to another */
+    /** @param services all Services, so that an address that one Service requests is never assigned to another Service */
     VirtualAssignment(AddressPool pool, List<Node> nodes, List<Service> services) {
         this.pool = pool;
         this.ofNodes = nodes.stream()

@@ -60,7 +60,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void theControlPlanesVirtualIpAlsoServes() {
+    void servicesAreAlsoExposedOnTheVirtualIpOfTheControlPlane() {
         assertThat(served(withVirtualAddress(), ClusterFixture.service("web", 80)))
                 .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
     }

@@ -117,7 +117,7 @@ class ServiceLoadBalancerTest {
     }
 
     @Test
-    void anEventNamesTheUserOfThePort() {
+    void eventNamesWhatAlreadyUsesThePort() {
         api.create(ClusterFixture.node("till", "10.0.0.9"));
         api.create(ClusterFixture.podWithHostPort("proxy", "till", 80));
         eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));

@@ -90,7 +90,7 @@ class VirtualAssignmentTest {
     }
 
     @Test
-    void theClassGetsAnUnrequestedAddressAndKeepsIt() {
+    void serviceOfTheVirtualIpClassGetsAFreePoolAddressAndKeepsIt() {
         assertThat(served(
                         ClusterFixture.POOL,
                         ofClass(ClusterFixture.service("any", 80)),
@@ -137,7 +137,7 @@ class VirtualAssignmentTest {
     }
 
     @Test
-    void aServiceWithoutAVirtualAddressMayHaveTheSamePort() {
+    void serviceOnNodeAddressesMayUseTheSamePortAsAServiceOnAVirtualIp() {
         assertThat(served(
                         ClusterFixture.POOL,
                         naming(ClusterFixture.service("own", 80), "10.0.0.200"),

@@ -144,7 +144,8 @@ final class RequestPipeline implements Endpoint {
         try (var place = stages.fairness().enter(authenticated, exchange)) {
             exchange.whenUpgraded(place::close);
             Route route = stages.routes().route(exchange.method(), request);
-            // Also without a route, as upstream: only a caller with access to a path learns that it does not exist.
+            // Authorize even if no route matches, as upstream does: only a caller with access to a path learns that
+            // the path does not exist.
             Authorized authorized = authorize(authenticated, exchange);
             measurement.dispatched(authorized.notes());
             if (LongRunning.is(request)) {

@@ -208,7 +208,7 @@ class ApiServerTest {
     }
 
     @Test
-    void rejectionNamesAnObjectByItsPrefix() throws Exception {
+    void rejectionNamesAnObjectByItsGenerateNamePrefix() throws Exception {
         Answer answer = server.admin()
                 .post(
                         "/api/v1/namespaces/web/pods",

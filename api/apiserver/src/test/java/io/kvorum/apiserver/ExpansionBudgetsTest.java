@@ -81,7 +81,7 @@ class ExpansionBudgetsTest implements Heap {
     }
 
     @Test
-    void objectWithEndlessMistakesGetsAShortResponse() throws Exception {
+    void objectWithThousandsOfInvalidFieldsGetsAShortResponse() throws Exception {
         var response = admin.post(
                 "/api/v1/namespaces/web/pods",
                 "{'metadata':{'name':'p'},'spec':{'automountServiceAccountToken':false,'containers':["
@@ -92,7 +92,7 @@ class ExpansionBudgetsTest implements Heap {
     }
 
     @Test
-    void limitRangeIsNotMultipliedByManyContainers() throws Exception {
+    void podIsRejectedIfLimitRangeDefaultsForAllItsContainersAreTooMany() throws Exception {
         String defaults = IntStream.range(0, 1000)
                 .mapToObj(i -> "'example.com/r" + i + "':'1'")
                 .collect(Collectors.joining(","));

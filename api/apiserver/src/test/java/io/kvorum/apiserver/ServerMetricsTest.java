@@ -132,7 +132,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void requestThatTimesOutIsATermination() throws Exception {
+    void requestThatTimesOutIsCountedAsATermination() throws Exception {
         assertThat(admin.get(DEFAULT + "resourcequotas?resourceVersion=999999&timeout=50ms")
                         .code())
                 .isEqualTo(504);
@@ -141,7 +141,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void seriesEndWithTheirCustomResource() throws Exception {
+    void metricSeriesAreRemovedWithTheirCustomResource() throws Exception {
         String definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
         admin.post(definitions, """
                 {'apiVersion':'apiextensions.k8s.io/v1','kind':'CustomResourceDefinition','metadata':{'name':'gears.example.com'},

@@ -210,7 +210,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void patchPermissionCannotCreateByApply() throws Exception {
+    void patchPermissionAloneDoesNotAllowApplyToCreateAnObject() throws Exception {
         admin.post(
                 "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles",
                 "{'metadata':{'name':'patches'},'rules':[{'apiGroups':[''],'resources':['configmaps'],'verbs':['patch']}]}");

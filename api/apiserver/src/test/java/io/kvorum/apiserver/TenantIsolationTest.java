@@ -68,7 +68,7 @@ class TenantIsolationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"exec", "attach", "portforward"})
-    void sessionRequiresCreateWhateverTheMethod(String subresource) throws Exception {
+    void streamingSessionRequiresCreatePermissionForEveryHttpMethod(String subresource) throws Exception {
         var reader = grant("reader-" + subresource, "'apiGroups':[''],'resources':['*'],'verbs':['get','list']");
 
         var response = reader.get(PODS + "/p/" + subresource + "?command=id&stdout=true");

@@ -179,7 +179,7 @@ final class CostEstimator {
         return types.getOrDefault(expression.id(), SimpleType.DYN);
     }
 
-    /** Upstream knows the size of an optional value only if it is a variable. */
+    /** Returns true for an optional value that is not a variable. Upstream knows the size of an optional value only if it is a variable. */
     private boolean isComputedOptional(CelExpr expression) {
         return type(expression) instanceof OptionalType && expression.getKind() != CelExpr.ExprKind.Kind.IDENT;
     }

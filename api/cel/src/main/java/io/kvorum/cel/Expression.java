@@ -17,7 +17,10 @@ import tools.jackson.databind.JsonNode;
 public final class Expression {
     private static final int CHARACTERS_PER_STEP = 32;
     private static final int ELEMENTS_PER_STEP = 32;
-    /** For a list that a call returns: the library visits each element when it adopts the list. */
+    /**
+     * The number of elements that count as one step in a list that a function call returns. The CEL library visits each element when it
+     * converts the list.
+     */
     private static final int MADE_ELEMENTS_PER_STEP = 4;
 
     static final String NO_KEY = "no such key: ";
@@ -50,7 +53,7 @@ public final class Expression {
         return new Expression(null, null, Set.of(), fault);
     }
 
-    /** Returns true if it references this variable. */
+    /** Returns true if the expression references this variable. */
     public boolean uses(String variable) {
         return variables.contains(variable);
     }
@@ -106,7 +109,7 @@ public final class Expression {
         return Literals.json(evaluate(values, budget));
     }
 
-    /** Adds this expression's text to one of its failures, unless the cause is its cost or its compilation. */
+    /** Adds this expression's text to a failure, unless the failure was caused by the cost limit or by a compilation error. */
     public EvaluationFailed named(EvaluationFailed failure) {
         return tree == null || failure instanceof EvaluationFailed.TooExpensive
                 ? failure
@@ -171,7 +174,7 @@ public final class Expression {
             };
         }
 
-        /** An Error, because {@code &&} and {@code ||} continue after an exception. */
+        /** Aborts an evaluation at the cost limit. It is an Error, because {@code &&} and {@code ||} continue after an exception. */
         private static final class Exceeded extends Error {
             private static final long serialVersionUID = 1;
 

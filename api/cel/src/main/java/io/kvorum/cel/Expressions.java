@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /**
  * Compiles Common Expression Language (CEL) expressions with the Kubernetes libraries. CEL is loaded at the first use of this class, so
- * clusters without expressions do not pay for it. Thread-safe.
+ * clusters without expressions never load it. Thread-safe.
  */
 public final class Expressions {
     private static final int MAX_ITERATIONS = 1_000_000;

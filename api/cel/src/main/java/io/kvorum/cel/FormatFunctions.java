@@ -67,7 +67,7 @@ final class FormatFunctions {
         return formats;
     }
 
-    /** A name prefix may end in a dash. */
+    /** Converts a name prefix to a complete name for validation, because a prefix may end in a dash. */
     private static String asWhole(String prefix) {
         return prefix.length() > 1 && prefix.endsWith("-") ? prefix.substring(0, prefix.length() - 1) + "a" : prefix;
     }

@@ -86,7 +86,10 @@ final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
         return this;
     }
 
-    /** The runtime needs unary and binary functions bound as such. All bodies are stateless, although their type cannot declare it. */
+    /**
+     * Binds a function's implementation. The CEL runtime needs unary and binary functions to be bound through its unary and binary
+     * interfaces. All implementations are stateless, although their type cannot declare that.
+     */
     @SuppressWarnings("Immutable")
     private static CelFunctionBinding binding(String id, List<Parameter<?>> parameters, Body body) {
         List<Class<?>> classes =

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 public final class KindTypes {
     private final Catalogue catalogue;
-    /** By schema name. A type under construction counts as dynamic, because schemas can be recursive. */
+    /** The derived types by schema name. A type under construction counts as dynamic, because schemas can be recursive. */
     private final Map<String, ValueType> made = new HashMap<>();
 
     public KindTypes(Catalogue catalogue) {

@@ -139,7 +139,10 @@ final class StaticChecks {
         }
     }
 
-    /** Compiles it without repetition counts, which could expand to more instructions than fit in memory. */
+    /**
+     * Validates a regular expression by compiling it without its repetition counts, which could expand to more instructions than fit in
+     * memory.
+     */
     private void pattern(String pattern) {
         try {
             com.google.re2j.Pattern.compile(

@@ -134,7 +134,7 @@ final class StringFormat {
                 : number(number);
     }
 
-    /** Such as 1.234500×10⁰³. Kubernetes ignores the precision here. */
+    /** Formats a number in scientific notation, such as 1.234500×10⁰³. Kubernetes ignores the precision for this format. */
     private static String scientific(double number) {
         if (!Double.isFinite(number)) {
             return number(number);

@@ -17,7 +17,10 @@ import java.util.List;
 
 /** The CEL functions that search and replace in strings. Positions count code points. Stateless. */
 final class StringFunctions {
-    /** Larger than any object. Without a limit, a short expression could build a string that fills the heap. */
+    /**
+     * The maximum length of a result string, which is larger than any object. Without a limit, a short expression could build a string
+     * that fills the heap.
+     */
     private static final int LONGEST = 4 << 20;
 
     @SuppressWarnings("rawtypes")

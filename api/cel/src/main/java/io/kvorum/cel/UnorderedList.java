@@ -40,7 +40,7 @@ final class UnorderedList extends AbstractList<Object> implements RandomAccess {
         });
     }
 
-    /** An element of the other list replaces the one with the same identity, in its position. */
+    /** Returns the union of both lists. An element of the other list replaces the element with the same identity and takes its position. */
     UnorderedList union(List<?> other) {
         Map<Object, Object> all = byIdentity();
         other.forEach(each -> all.put(identity(each), each));
@@ -59,7 +59,7 @@ final class UnorderedList extends AbstractList<Object> implements RandomAccess {
                 : element;
     }
 
-    /** Error messages contain a function's arguments, which may be long. */
+    /** Returns a short text, because error messages contain a function's arguments, which may be long. */
     @Override
     public String toString() {
         return "a list of " + size();

@@ -76,7 +76,7 @@ public final class EtcdServer implements AutoCloseable {
         Thread.ofVirtual().name("etcd-publish").start(this::describeSelf);
     }
 
-    /** Retries until a leader accepts it. */
+    /** Publishes this member's attributes, and retries until a leader accepts them. */
     private void describeSelf() {
         EtcdServerConfig.Names names = config.names();
         try {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * starts the server only for the first client. Start it once; close it before the store.
  */
 public final class EtcdShim implements AutoCloseable {
-    /** All etcd clients send first, immediately after connecting. */
+    /** The timeout for a client's first byte. All etcd clients send data immediately after connecting. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final EtcdServerConfig config;
@@ -61,7 +61,10 @@ public final class EtcdShim implements AutoCloseable {
         public static final Quota NONE = new Quota(0, () -> false, () -> {});
     }
 
-    /** @param changeOver starts the migration to embedded etcd for clients that need it, or returns why it is impossible */
+    /**
+     * @param changeOver starts the migration to embedded etcd for clients that need embedded etcd, or returns why the migration is
+     *     impossible
+     */
     public EtcdShim(EtcdServerConfig config, Source source, Supplier<Optional<String>> changeOver) {
         this.config = config;
         this.source = source;

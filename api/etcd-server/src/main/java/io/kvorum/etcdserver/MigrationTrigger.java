@@ -44,7 +44,7 @@ final class MigrationTrigger extends HandlerRegistry {
         });
     }
 
-    /** Uses a code that clients do not retry. */
+    /** Returns the status that reports why the migration is impossible, with a code that clients do not retry. */
     private static Status rejection(String obstacle) {
         return Status.FAILED_PRECONDITION.withDescription(
                 "etcdserver: this request needs embedded etcd, and the server cannot migrate to it: " + obstacle);

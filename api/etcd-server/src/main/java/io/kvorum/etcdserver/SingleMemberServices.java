@@ -97,7 +97,7 @@ final class SingleMemberServices {
         return service.build();
     }
 
-    /** Only the store itself raises alarms. */
+    /** Handles an alarm request. Clients cannot raise alarms; only the store itself does. */
     private AlarmResponse alarms(AlarmRequest request) {
         List<Alarm> concerned = switch (request.getAction()) {
             case GET, DEACTIVATE, UNRECOGNIZED -> AlarmMessages.meant(request, store.alarms());

@@ -165,7 +165,7 @@ class ApiTest {
     }
 
     @Test
-    void aWatchFiltersFragmentsAndEnds() throws Exception {
+    void watchFiltersEventsFragmentsResponsesAndEnds() throws Exception {
         List<String> large = List.of("x".repeat(900_000), "y".repeat(900_000));
         put("big-1", large.getFirst());
         put("big-2", large.getLast());

@@ -133,7 +133,7 @@ public final class AddressNotation {
                 : Optional.empty();
     }
 
-    /** In IPv6, only the prefix length must not have a leading zero. */
+    /** Returns true if the text has a forbidden leading zero. In IPv6, a leading zero is forbidden only in the prefix length. */
     private static boolean hasLeadingZero(String text) {
         String decimal = text.contains(":") ? text.substring(text.indexOf('/') + 1) : text;
         return !decimal.contains(":") && decimal.matches("(.*[./])?0[0-9].*");

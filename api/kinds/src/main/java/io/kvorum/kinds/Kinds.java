@@ -39,7 +39,7 @@ public final class Kinds implements Catalogue {
     /** The custom resources by the name of their top-level schema. */
     private final Map<String, CustomResource> customSchemas = new HashMap<>();
 
-    /** By the names of the schemas requested so far. */
+    /** The custom resource that defines each schema, by the names of the schemas requested so far. */
     private final Map<String, CustomResource> owners = new ConcurrentHashMap<>();
 
     /** @param builtInKinds returns the kind of a resource; called lazily, possibly more than once */

@@ -13,7 +13,7 @@ public interface Strategy {
     /** Restores the fields that clients may not change. The status and metadata are already restored. */
     default void prepareUpdate(ObjectNode next, ObjectNode old) {}
 
-    /** Drops fields after the generation has been set, so that sending them counts as a change. */
+    /** Drops fields after the generation has been set, so that an update that contains these fields still counts as a change. */
     default void finishUpdate(ObjectNode next, ObjectNode old) {}
 
     /** Restores the fields that a status update may not change. */

@@ -2,7 +2,7 @@ package io.kvorum.kinds;
 
 /** A flag for behaviour in which a kind differs from the default. */
 public enum Trait {
-    /** Its rules alone validate required fields and enumerations; the schema's are ignored. */
+    /** Only the kind's own validation rules check required fields and enumerations; the schema's constraints on these are ignored. */
     VALIDATED_BY_RULES,
     /** Changes do not increment {@code metadata.generation}. */
     WITHOUT_GENERATION,

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates objects before they are stored: metadata, schema, and the rules of their kind. Thread-safe. */
 public final class Validation {
-    /** In other groups, and in custom resources, a finalizer may be any qualified name. */
+    /** The API groups whose finalizers need a domain. In other groups, and in custom resources, a finalizer may be any qualified name. */
     private static final Set<String> GROUPS_WITH_FINALIZER_DOMAINS = Set.of(
             "",
             "apps",
@@ -157,7 +157,7 @@ public final class Validation {
         }
     }
 
-    /** Upstream validates the metadata of these kinds only if the rest of a new object is valid. */
+    /** Returns true for the kinds whose metadata upstream validates only if the rest of a new object is valid. */
     private static boolean hasMinimalMetadataRules(ResourceType type) {
         return type.id().group().isEmpty()
                 ? type.kind().equals("Event")

@@ -17,7 +17,7 @@ final class StoredObjectRulesTest {
     }
 
     @Test
-    void aStoredFinalizerWithoutDomainMayStayMoveAndGoButNoOtherMayBeAdded() {
+    void storedFinalizerWithoutADomainMayBeKeptReorderedOrRemovedButNotAdded() {
         String stored = configMap("'example.com/a','hold'");
 
         assertThat(ValidationFixture.update("v1", "configmaps", stored, configMap("'hold'")))

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the watch cache of every resource, also of those that no client has read. Every server then knows the size of all data, and serves
- * cached objects while an external datastore is unavailable. Runs on its own virtual thread.
+ * Loads the watch cache of every resource, including resources that no client has read. Every server then knows the size of all data,
+ * and serves cached objects while an external datastore is unavailable. Runs on its own virtual thread.
  */
 final class CachePreloader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachePreloader.class);

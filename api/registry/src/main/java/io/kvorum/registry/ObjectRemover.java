@@ -71,7 +71,7 @@ final class ObjectRemover {
         throw path.conflict("it changes faster than it can be deleted; try again");
     }
 
-    /** If another request removes the object first, this one has still succeeded. */
+    /** Removes an object that is marked for deletion. The deletion also succeeds if another request removes the object first. */
     private DeleteResult removeMarked(
             ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options, StoredObject marked) {
         var removal = new Write(path.key(), marked.revision(), null, Reservation.NONE);

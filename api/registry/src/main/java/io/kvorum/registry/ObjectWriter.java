@@ -124,7 +124,7 @@ final class ObjectWriter {
         }
     }
 
-    /** Only a dry run accepts a resourceVersion in a new object, and returns it. */
+    /** Returns the resourceVersion that the client set in a new object, or zero. Only a dry run accepts a non-zero one. */
     private static Revision givenRevision(ObjectNode object, WriteOptions options) {
         String version = Metadata.of(object).resourceVersion();
         Revision given = !version.isEmpty() && version.matches("\\d{1,18}")
@@ -188,8 +188,8 @@ final class ObjectWriter {
     }
 
     /**
-     * Starts from the local replica, which is nearly always current. A no-op update has no transaction to detect staleness, so it is
-     * compared with the latest revision and retried if it was stale.
+     * Updates an object, starting from the copy in the local replica, which is nearly always current. A no-op update has no transaction
+     * that would detect a stale copy, so the copy is compared with the latest revision, and the update is retried if they differ.
      */
     StoredObject update(ObjectFormat format, ObjectPath path, WriteScope part, Update update, WriteOptions options) {
         boolean isPresent = options.isDryRun();
@@ -242,7 +242,10 @@ final class ObjectWriter {
         return (one == null ? Revision.ZERO : one.revision()).equals(other == null ? Revision.ZERO : other.revision());
     }
 
-    /** A status update reports facts: it is charged to quotas later and never rejected. */
+    /**
+     * Writes the object and charges its quota usage. A status update only reports the observed state, so it is charged later and no
+     * quota rejects it.
+     */
     private Outcome write(ObjectPath path, WriteScope part, Step step, Write write, WriteOptions options) {
         boolean isCounted = write.value() != null && (part == WriteScope.OBJECT || part == WriteScope.RESIZE);
         return isCounted
@@ -375,7 +378,7 @@ final class ObjectWriter {
                 List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp", "generation", "selfLink")) {
             metadata.restore(field, before);
         }
-        // Validation rejects any other change of these two.
+        // Validation rejects any other change of deletionTimestamp and deletionGracePeriodSeconds.
         if (before.isBeingDeleted()) {
             metadata.restore("deletionTimestamp", before);
         }

@@ -174,7 +174,10 @@ public final class Registry implements AutoCloseable {
         return cache.cachedBytes();
     }
 
-    /** Loads all resources in the background, so that {@link #usage} is complete and they can be read while the store is away. */
+    /**
+     * Loads all resources in the background, so that {@link #usage} is complete and the resources can be read while the store is
+     * unavailable.
+     */
     public void holdAllKinds() {
         preload.start();
     }
@@ -263,7 +266,7 @@ public final class Registry implements AutoCloseable {
         return StoreFailures.translated(() -> reader.list(type, served));
     }
 
-    /** Waits until this server has seen the resourceVersion; false when the time is over first. */
+    /** Waits until this server has seen the resourceVersion; returns false on timeout. */
     public boolean awaitVersion(String resourceVersion, Duration timeout) {
         return StoreFailures.translated(() -> reader.awaitVersion(resourceVersion, timeout));
     }
@@ -277,7 +280,10 @@ public final class Registry implements AutoCloseable {
         return StoreFailures.translated(() -> reader.watch(type, served));
     }
 
-    /** A field selector names fields of the served version, which a conversion webhook may compute from other stored fields. */
+    /**
+     * Adapts the selection to the served version. A field selector names fields of that version, which a conversion webhook may compute
+     * from other stored fields.
+     */
     private Selection inServedVersion(ResourceType type, Selection selection) {
         if (selection.fields().isEverything() || !format(type).isConvertedElsewhere()) {
             return selection;

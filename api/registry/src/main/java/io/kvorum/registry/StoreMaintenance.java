@@ -111,7 +111,7 @@ final class StoreMaintenance implements AutoCloseable {
                 term);
     }
 
-    /** Returns the latest timestamp in an Event. An unreadable Event, or one without a timestamp, is kept. */
+    /** Returns the latest timestamp in an Event. An Event that is unreadable or has no timestamp never expires. */
     private static Instant lastSeen(KeyValue item) {
         ObjectNode event;
         try {

@@ -119,7 +119,7 @@ class EarlierReleaseTest {
     }
 
     @Test
-    void anEmptyEndpointSliceIsServedWithNullListsButStoredWithout() {
+    void emptyEndpointSliceIsServedWithNullListsButStoredWithoutThem() {
         ResourceType slices = Cluster.type("discovery.k8s.io/v1", "endpointslices");
         store(slices, "'addressType':'IPv4'");
 

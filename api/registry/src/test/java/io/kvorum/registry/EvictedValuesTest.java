@@ -138,7 +138,7 @@ class EvictedValuesTest {
     }
 
     @Test
-    void watchSeesThePreviousValueOfWhatLeavesItsSelection() throws InterruptedException {
+    void watchGetsThePreviousValueOfAnObjectThatStopsMatchingItsSelector() throws InterruptedException {
         create("a", "x", "first");
         ObjectWatch watch = cluster.watch(cluster.configMaps, "", cluster.labelled(cluster.configMaps, "app=x"));
         assertThat(watch.initialEvents().getFirst().object().value().utf8()).contains("first");

@@ -118,7 +118,7 @@ class WatchingTest {
     }
 
     @Test
-    void objectThatStartsOrStopsMatchingIsAddedOrDeleted() throws InterruptedException {
+    void objectThatStartsOrStopsMatchingCausesAnAddedOrDeletedEvent() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             ObjectWatch watch = cluster.watch(cluster.configMaps, "", cluster.labelled(cluster.configMaps, "app=web"));
             cluster.create(cluster.configMaps, labelled("a", "db"));

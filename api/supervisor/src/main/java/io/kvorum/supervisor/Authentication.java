@@ -25,7 +25,7 @@ final class Authentication {
         this.bootstrapTokens = bootstrapTokens;
     }
 
-    /** Empty if the request has no valid credentials. */
+    /** Returns the authenticated caller; empty if the request has no valid credentials. */
     Optional<SupervisorCaller> caller(Exchange exchange) throws IOException {
         Optional<String> shown = exchange.requestHeaders().first("Authorization");
         if (shown.isEmpty()) {
@@ -61,7 +61,7 @@ final class Authentication {
         };
     }
 
-    /** The listener has already verified the chain. */
+    /** Identifies the caller by its client certificate, whose chain the listener has already verified. */
     private static Optional<SupervisorCaller> byCertificate(Exchange exchange) {
         if (exchange.peerCertificates().isEmpty()) {
             return Optional.empty();

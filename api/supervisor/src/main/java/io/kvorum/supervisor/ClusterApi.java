@@ -104,7 +104,7 @@ public final class ClusterApi {
         }
     }
 
-    /** The response for an unknown path is plain text. */
+    /** Parses the response body, which may not be JSON: the response for an unknown path is plain text. */
     private static JsonNode body(LocalCall.Response response) throws IOException {
         byte[] bytes = response.body().readAllBytes();
         try {

@@ -10,7 +10,7 @@ public record JoinTokens(Supplier<String> serverPassword, Supplier<String> agent
         return isSame(serverPassword.get(), password);
     }
 
-    /** The server password is also valid for agents. */
+    /** Returns true if the password is valid for agents. The server password is valid for them too. */
     boolean isAgents(String password) {
         // always compare both, so that timing does not reveal which one matched
         boolean isServers = isServers(password);

@@ -183,7 +183,7 @@ public final class Supervisor implements Endpoint {
         exchange.respond(200, "application/json", new BootstrapFiles(parts.serverDirectory()).read());
     }
 
-    /** Lasts as long as the node runs, so it does not count towards the concurrency limit. */
+    /** Serves a node's tunnel. The request lasts as long as the node runs, so it does not count towards the concurrency limit. */
     private void connect(SupervisorCaller caller, Exchange exchange) throws IOException {
         NodeTunnels tunnels = parts.tunnels();
         if (tunnels == null) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeName the only node it may act as; null for a caller with a token, which may act as any node whose password it has
  */
 public record SupervisorCaller(Role role, @Nullable String nodeName) {
-    /** The type of credential that it presented. */
+    /** The type of credential that the caller presented. */
     public enum Role {
         /** Not authenticated. */
         ANONYMOUS,

@@ -32,7 +32,7 @@ public final class Main implements Runnable {
 
     private static final List<String> VERSION = List.of("-v", "-V", "--version");
 
-    /** In the order of the help. To save startup time, only the invoked command's class is inspected. */
+    /** The commands, in the order in which the help lists them. To save startup time, only the invoked command's class is inspected. */
     private static final Map<String, Class<?>> COMMANDS = commands();
 
     @Spec
@@ -95,7 +95,10 @@ public final class Main implements Runnable {
         return commandLine("", "");
     }
 
-    /** Builds the command line with only the command that the arguments name, or with all for help, completion and unknown names. */
+    /**
+     * Builds the command line with only the command that the arguments name. For help, completion and unknown names, it includes all
+     * commands.
+     */
     private static CommandLine commandLine(String first, String second) {
         String name = System.getenv().getOrDefault("KVORUM_NAME", "kvorum");
         boolean isAlone = COMMANDS.containsKey(first) && !first.equals("completion") && !first.equals("help");

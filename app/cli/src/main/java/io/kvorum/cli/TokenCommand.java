@@ -74,7 +74,7 @@ final class TokenCommand implements Runnable {
             return openToRead();
         }
 
-        /** Opens a client for read requests, which use no library that logs. */
+        /** Opens a client for read requests. These requests use no library that writes log messages. */
         TokenClient openToRead() {
             Path serverDirectory = dataDir.resolve("server");
             return kubeconfig == null
@@ -228,7 +228,7 @@ final class TokenCommand implements Runnable {
             return 0;
         }
 
-        /** Omits the secrets, as the table does. */
+        /** Returns the tokens as JSON. Omits their secrets, as the table output does. */
         static ArrayNode document(List<BootstrapToken> tokens) {
             ArrayNode all = JsonMapper.shared().createArrayNode();
             for (BootstrapToken token : tokens) {

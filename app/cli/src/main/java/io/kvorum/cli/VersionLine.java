@@ -12,7 +12,7 @@ final class VersionLine implements IVersionProvider {
         };
     }
 
-    /** Uses K3s's format, which scripts parse. */
+    /** Returns the first line of the version output. It uses K3s's format, which scripts parse. */
     static String firstLine(String calledAs, Version version) {
         return "%s version %s (%s)".formatted(calledAs, version.kubernetes(), version.shortCommit());
     }

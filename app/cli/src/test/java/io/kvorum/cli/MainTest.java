@@ -36,7 +36,7 @@ final class MainTest {
     }
 
     @Test
-    void errorAlsoFailsTheCommand() {
+    void javaErrorFailsTheCommandLikeAnException() {
         var said = new StringWriter();
 
         assertThat(Main.execute(new CommandLine(new Broken()).setErr(new PrintWriter(said))))

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Signs certificates with this server's CAs on behalf of the controllers. Thread-safe. */
 public final class ClusterSigners implements CertificateSigners {
-    /** Applies if the request specifies no duration. */
+    /** The certificate lifetime if the request specifies no duration. */
     private static final Duration USUAL_LIFE = Duration.ofDays(365);
 
     private final ServerCertificates certificates;

@@ -74,7 +74,7 @@ public final class EmbeddedStoreStartup {
         return EmbeddedStore.open(settings.etcd().engine(directory(settings).resolve("state")), log, clock);
     }
 
-    /** Uses the peer CA's key as the shared secret, because only this cluster's servers have it. */
+    /** Creates the member discovery. Its shared secret is the peer CA's key, which only this cluster's servers have. */
     public static MemberDiscovery search(ControlPlaneSettings settings, MemberIdentity member, JRaftLog log) {
         byte[] secret = Pem.keyPair(settings.directory().resolve("tls/etcd/peer-ca.key"))
                 .getPrivate()

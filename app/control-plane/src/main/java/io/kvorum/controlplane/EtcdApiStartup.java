@@ -61,7 +61,7 @@ public final class EtcdApiStartup {
         return outside.equals(local) ? List.of(local) : List.of(local, outside);
     }
 
-    /** These addresses have no TLS and no authentication. */
+    /** Returns the addresses that serve health and metrics, without TLS or authentication. */
     public static List<InetSocketAddress> healthAddresses(String address, boolean exposesMetrics) {
         var local = new InetSocketAddress("127.0.0.1", HEALTH_PORT);
         var outside = new InetSocketAddress(address, HEALTH_PORT);

@@ -53,7 +53,7 @@ final class LeaderTasks implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration QUIET = Duration.ofSeconds(20);
     private static final Duration FIRST_SETTLING = Duration.ofMillis(250);
-    /** Caps the settling delay at 250 ms x 2^4 = 4 s. */
+    /** Limits the delay before the controllers start to 250 ms x 2^4 = 4 s. */
     private static final int MOST_RECENT_CHANGES = 4;
 
     private record Change(@Nullable Fence fence, boolean isLast) {}
@@ -118,8 +118,9 @@ final class LeaderTasks implements AutoCloseable {
     }
 
     /**
-     * Returns the milliseconds that a leadership must last before the controllers start; zero after a quiet period. If leadership
-     * changes rapidly, starting them each time would keep the servers too busy to settle.
+     * Returns the milliseconds for which this server must be the leader before the controllers start; zero if leadership has not changed
+     * recently. If leadership changes rapidly, starting the controllers each time would keep the servers too busy to keep a stable
+     * leader.
      */
     private long settling() {
         long now = System.nanoTime();
@@ -129,7 +130,10 @@ final class LeaderTasks implements AutoCloseable {
         return isQuiet ? 0 : FIRST_SETTLING.toMillis() << recentChanges;
     }
 
-    /** A newer change cancels the start. A start that failed is retried until leadership changes. */
+    /**
+     * Starts the tasks for a leadership term. A newer leadership change cancels the start. A failed start is retried until leadership
+     * changes.
+     */
     private void begin(Change latest, Fence fence) throws InterruptedException {
         try {
             try {
@@ -165,10 +169,13 @@ final class LeaderTasks implements AutoCloseable {
 
     private synchronized void leaveStart() {
         isStarting = false;
-        var _ = Thread.interrupted(); // the change that caused it is in the queue
+        var _ = Thread.interrupted(); // the leadership change that caused this exception is in the queue
     }
 
-    /** Interrupts a running start: it lists all objects, which is wasted work if the term is over or the API is closing. */
+    /**
+     * Queues the change and interrupts any start of the tasks that is in progress. A start lists all objects, which is wasted work if
+     * the term is over or the API server is closing.
+     */
     private synchronized void announce(Change change) {
         enqueue(change);
         if (isStarting) {

@@ -110,7 +110,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void itIsListedWhileTheRuntimeIsDown() throws Exception {
+    void etcdContainerIsListedWhileTheRuntimeIsDown() throws Exception {
         String id = id();
         CrictlRunner alone = new CrictlRunner(directory, directory.resolve("nowhere.sock"));
 

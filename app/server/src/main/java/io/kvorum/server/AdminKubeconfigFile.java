@@ -51,7 +51,10 @@ final class AdminKubeconfigFile {
         }
     }
 
-    /** The directory is not secret, and users who may read the file must be able to traverse it. */
+    /**
+     * Creates the kubeconfig's directory. The directory is not secret, and users who may read the kubeconfig must be able to traverse
+     * the directory.
+     */
     private static void makeDirectory(Path file) {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || Files.isDirectory(directory)) {

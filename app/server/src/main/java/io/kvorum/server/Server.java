@@ -103,7 +103,10 @@ public final class Server implements AutoCloseable {
     private @Nullable HttpsServer listener;
     /** Holds the API port while the server restarts in-process. */
     private @Nullable HttpsServer meanwhile;
-    /** Opens when the server must stop during an in-process restart. Null during the first start, which is interrupted instead. */
+    /**
+     * Opens when the server must stop during an in-process restart. Null during the first start, which a stop request cancels with an
+     * interrupt instead.
+     */
     private @Nullable CountDownLatch stopAsked;
 
     private Server(ServerConfig config) {
@@ -273,7 +276,10 @@ public final class Server implements AutoCloseable {
         return Objects.requireNonNull(store);
     }
 
-    /** Waits indefinitely: if the other servers are down or the disk is full, the repair needs this server running. */
+    /**
+     * Waits for the bootstrap objects without a timeout: if the other servers are down or the disk is full, this server must keep
+     * running for the repair.
+     */
     private void awaitFirstObjects(ApiServer api) throws InterruptedException {
         while (!whileStoreServes(BOOTSTRAP_LIMIT, api::awaitBootstrap)) {
             LOG.atWarn()
@@ -282,7 +288,10 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Returns early if a migration is pending, because other servers wait for it to join. */
+    /**
+     * Waits until the node is ready to run pods. Returns early if a datastore migration is pending, because other servers cannot join
+     * before the migration.
+     */
     private void awaitRunningPods(@Nullable Kubelet agent) throws InterruptedException {
         if (agent != null
                 && !whileStoreServes(
@@ -369,7 +378,10 @@ public final class Server implements AutoCloseable {
         };
     }
 
-    /** Uses the name as the UID, as the kubelet does, because kubectl finds a Node's Events by it. */
+    /**
+     * Returns a reference to this Node. Uses the name as the UID, as the kubelet does, because kubectl finds a Node's Events by that
+     * UID.
+     */
     private ObjectReference thisNode() {
         String name = config.node().name();
         return new ObjectReferenceBuilder()
@@ -403,7 +415,7 @@ public final class Server implements AutoCloseable {
         parts.started("HTTPS listener", () -> server.stop(DRAIN));
     }
 
-    /** A new cluster rejects its first node until the bootstrap objects exist; the kubelet retries. */
+    /** Starts this server's kubelet. A new cluster rejects its first node until the bootstrap objects exist; the kubelet retries. */
     private Kubelet startAgent(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
             throws InterruptedException {
         ApiServer api = serving.api();
@@ -439,7 +451,7 @@ public final class Server implements AutoCloseable {
         return agent;
     }
 
-    /** Runs after the node is ready, because hashing takes half a second on a slow CPU. */
+    /** Registers this node's password. Runs after the node is ready, because hashing takes half a second on a slow CPU. */
     private void registerNodePassword(ServerCertificates certificates, ApiServer api) {
         var passwords = new NodePasswords(new ClusterApi(api, certificates.supervisor()));
         parts.started(
@@ -456,7 +468,8 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Waits while checking the datastore. A server that was removed while it was down finds out here.
+     * Waits, and checks meanwhile that the datastore is still running. This check detects that the server was removed from the cluster
+     * while it was down.
      *
      * @return false on timeout
      * @throws OperatorError if the datastore has stopped or a stop is requested
@@ -523,7 +536,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Rejects new connections first, so that load balancers fail over immediately. In-flight requests may finish. */
+    /** Stops the server. Rejects new connections first, so that load balancers fail over immediately. In-flight requests may finish. */
     @Override
     public void close() {
         if (listener != null) {

@@ -15,9 +15,9 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
 /**
- * TLS connections that send the frames of many HTTP/2 streams in one record and system call. Jetty collects frames only while a write
- * is in progress, and a write to a socket with buffer space completes at once. So on a busy connection a write is reported as complete
- * only after the other runnable threads have run. No write is delayed on an idle connection.
+ * TLS connections that send the frames of many HTTP/2 streams in one record and system call. Jetty collects frames only while a write is
+ * in progress, and a write to a socket with buffer space completes at once. To let Jetty collect frames, a busy connection reports a
+ * write as complete only after the other runnable threads have run. No write is delayed on an idle connection.
  */
 final class CoalescingTls extends SslConnectionFactory {
     /** A connection is busy if its writes are closer together than this. */

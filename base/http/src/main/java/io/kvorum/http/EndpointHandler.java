@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
 
-    /** 8 MiB for all responses. */
+    /** The number of large buffers that all responses share, 8 MiB in total. */
     private static final int LARGE_BUFFERS = 32;
 
     private final Endpoint endpoint;

@@ -7,18 +7,19 @@ import org.eclipse.jetty.io.RateControl;
 import org.eclipse.jetty.io.WindowRateControl;
 
 /**
- * Limits the HTTP/2 frames that make a server work without a request, per connection. Jetty counts window updates for closed streams
- * among them, but a Go client sends thousands of those while it reads a large response from its own buffer. So the bytes that the
- * server has sent earn the client further window updates. Used by the thread that parses the connection's frames.
+ * Limits, per connection, the HTTP/2 frames that cause work for the server without a request. Jetty counts window updates for closed
+ * streams as such frames, but a Go client sends thousands of these updates while it reads a large response from its own buffer. The
+ * client is therefore allowed additional window updates in proportion to the bytes that the server has sent. Used by the thread that
+ * parses the connection's frames.
  */
 final class FrameRateLimit implements RateControl {
-    /** Pings, resets and settings; an informer that drops all watches at once sends hundreds of resets. */
+    /** The limit for pings, resets and settings. An informer that closes all its watches at once sends hundreds of resets. */
     static final int FRAMES_PER_SECOND = 2000;
 
-    /** Go acknowledges 4 KiB at the least. */
+    /** The number of sent bytes that allows one additional window update. A Go client acknowledges at least 4 KiB per update. */
     static final int BYTES_PER_UPDATE = 1024;
 
-    /** Bounds what a long-lived connection can save up. */
+    /** Limits the allowance for window updates that a long-lived connection can accumulate. */
     static final long MAX_CREDIT_BYTES = 256L << 20;
 
     private final RateControl limit = new WindowRateControl(FRAMES_PER_SECOND, Duration.ofSeconds(1));

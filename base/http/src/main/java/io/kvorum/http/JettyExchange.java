@@ -161,7 +161,7 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** Frees what the response still holds; the last call. */
+    /** Frees the resources that the response still holds. Must be the last call on this exchange. */
     void release() {
         if (plain != null) {
             plain.release();
@@ -204,7 +204,10 @@ final class JettyExchange implements Exchange {
         return method() + " " + rawPath();
     }
 
-    /** A client that sends its whole body before it reads would see a reset instead of the 413. */
+    /**
+     * Discards a request body of moderate size. Otherwise, a client that sends its whole body before it reads would see a connection
+     * reset instead of the 413.
+     */
     private void discardModerateBody() throws IOException {
         if (request.getLength() <= 2 * config.bodyLimitBytes()
                 && !request.getHeaders().contains("Expect")) {

@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 /** Configures and runs a Jetty server; no other class sets Jetty's options. Started and stopped once. */
 final class JettyListener {
     private static final Logger log = LoggerFactory.getLogger(JettyListener.class);
-    /** An API client uses one connection with a stream per watch, and upstream's limit of 250 is low for dashboards. */
+    /**
+     * The maximum number of streams per connection. An API client uses one connection with a stream per watch, and upstream's limit of
+     * 250 is low for dashboards.
+     */
     private static final int MAX_STREAMS = 1000;
 
     private static final int RESPONSE_HEADER_BYTES = 32 * 1024;
@@ -184,7 +187,7 @@ final class JettyListener {
         }
     }
 
-    /** For requests that Jetty itself rejects, such as malformed ones. */
+    /** Sends a plain error response for a request that Jetty itself rejects, such as a malformed one. */
     private static boolean sendPlainError(Request request, Response response, Callback callback) {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain");
         Content.Sink.write(response, true, HttpStatus.getMessage(response.getStatus()) + "\n", callback);

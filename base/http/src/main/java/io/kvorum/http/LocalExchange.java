@@ -13,7 +13,10 @@ import org.slf4j.LoggerFactory;
 /** The exchange of one {@link LocalCall}: handled on its own virtual thread, awaited by the caller's. */
 final class LocalExchange implements Exchange {
     private static final Logger log = LoggerFactory.getLogger(LocalExchange.class);
-    /** On a busy server, a watch has to pass on all changes since its last turn at once, or it falls behind. */
+    /**
+     * The size limit of the response buffer. On a busy server, a watch must write all changes since its thread last ran at once, or it
+     * falls behind.
+     */
     private static final int RING_BYTES = 512 * 1024;
 
     private static final Duration STALL_LIMIT = Duration.ofSeconds(60);

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class ResponseBody extends OutputStream {
     private static final int BUFFER_BYTES = 16 * 1024;
 
-    /** On a busy server a wait can be long, and a watch that sent one small buffer per wait would fall behind. */
+    /**
+     * The size of a large buffer. On a busy server, the previous write can take long to complete, and a watch that sent only one small
+     * buffer per write would fall behind.
+     */
     private static final int LARGE_BUFFER_BYTES = 256 * 1024;
 
     private final Response response;
@@ -99,7 +102,7 @@ final class ResponseBody extends OutputStream {
         return true;
     }
 
-    /** Returns a large buffer that a failure has left unsent. */
+    /** Releases the permit of a large buffer that was not sent because of a failure. */
     void release() {
         if (isLarge()) {
             buffer = new byte[0];
@@ -138,7 +141,7 @@ final class ResponseBody extends OutputStream {
         callback.failed(cause);
     }
 
-    /** Grows in steps: most responses and watch events are small, and there may be a thousand watches. */
+    /** Enlarges the buffer in steps, because most responses and watch events are small and there may be a thousand watches. */
     private void makeSpace(int wanted) {
         if (wanted > buffer.length) {
             byte[] larger = new byte[Math.min(BUFFER_BYTES, Math.max(wanted, buffer.length * 4))];
@@ -155,7 +158,7 @@ final class ResponseBody extends OutputStream {
         return sent;
     }
 
-    /** The connection's idle timeout ends the wait for a client that does not read. */
+    /** Waits until the previous write has been sent. If the client does not read, the connection's idle timeout ends the wait. */
     private void awaitSent() throws IOException {
         try {
             if (inFlight != null) {

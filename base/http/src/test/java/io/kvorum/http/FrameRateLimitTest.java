@@ -32,7 +32,7 @@ class FrameRateLimitTest {
     }
 
     @Test
-    void creditIsBounded() {
+    void windowUpdateAllowanceIsBounded() {
         int earned = (int) (FrameRateLimit.MAX_CREDIT_BYTES / FrameRateLimit.BYTES_PER_UPDATE);
 
         assertThat(accepts(Long.MAX_VALUE, UPDATE, earned + FLOOD)).isFalse();

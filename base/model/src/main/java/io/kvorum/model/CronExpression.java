@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
  * time: an hour that daylight saving time skips has no runs, and an hour that it repeats has each run twice. Immutable.
  */
 public final class CronExpression {
-    /** The prefix of an interval such as {@code @every 1h30m}, which callers evaluate themselves because its start differs. */
+    /**
+     * The prefix of an interval such as {@code @every 1h30m}. Callers evaluate intervals themselves, because the start of an interval
+     * depends on the caller.
+     */
     public static final String EVERY = "@every ";
 
     private static final Map<String, String> DESCRIPTORS = Map.of(
@@ -30,7 +33,7 @@ public final class CronExpression {
             "@hourly", "0 * * * *");
     private static final Pattern FIELD = Pattern.compile("(?U)\\S+");
 
-    /** Enough for 29 February, which can be eight years away. */
+    /** The time span that is searched for a run. It is long enough for 29 February, which can be eight years away. */
     private static final Duration SEARCH_LIMIT = Duration.ofDays(9 * 366);
 
     private final CronField minutes;
@@ -114,7 +117,10 @@ public final class CronExpression {
         return Optional.empty();
     }
 
-    /** A date must match both day fields if one of them is a wildcard, and either of them otherwise. */
+    /**
+     * Returns true if the date matches. If the day-of-month or day-of-week field is a wildcard, the date must match both fields;
+     * otherwise it must match either one.
+     */
     private boolean matches(LocalDate date) {
         boolean isDayOfMonth = daysOfMonth.has(date.getDayOfMonth());
         boolean isDayOfWeek = daysOfWeek.has(date.getDayOfWeek().getValue() % 7);

@@ -11,7 +11,10 @@ public final class Invariant {
         }
     }
 
-    /** A bug in Kvorum. In the apply path it stops the process, because skipping an entry would fork history. */
+    /**
+     * A bug in Kvorum. If thrown while a Raft log entry is applied, it stops the process, because skipping the entry would make the
+     * members' histories diverge.
+     */
     public static final class Violated extends IllegalStateException {
         Violated(String message) {
             super(message);

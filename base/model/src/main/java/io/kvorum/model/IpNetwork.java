@@ -147,7 +147,10 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return isIpv4() ? String.join(".", groups) : shortened(groups);
     }
 
-    /** A single zero group is not compressed; of equally long runs, the first one is. */
+    /**
+     * Joins the groups and compresses the longest run of zeros, or the first of equally long runs. A single zero group is not
+     * compressed.
+     */
     private static String shortened(List<String> groups) {
         int begin = 0;
         int length = 1;

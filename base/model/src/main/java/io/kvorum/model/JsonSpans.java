@@ -61,7 +61,7 @@ public final class JsonSpans {
         return end == NONE ? json.length : end;
     }
 
-    /** NONE if no closing bracket or delimiter ends the value. */
+    /** Returns the position after the value; NONE if no closing bracket or delimiter ends the value. */
     private static int findEnd(byte[] json, int value) {
         int depth = 0;
         int at = value;
@@ -80,7 +80,7 @@ public final class JsonSpans {
         return NONE;
     }
 
-    /** Returns true if the text starts with an object that also ends in it. */
+    /** Returns true if the text starts with a JSON object and contains the end of that object. */
     public static boolean isComplete(byte[] json) {
         return is(json, 0, '{') && findEnd(json, 0) != NONE;
     }

@@ -24,7 +24,8 @@ public record Key(Bytes bytes) implements Comparable<Key> {
         return bytes.toString();
     }
 
-    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    // Implemented explicitly, because a record's generated methods are slow until the JIT has fully optimized their
+    // callers.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Key that && bytes.equals(that.bytes);

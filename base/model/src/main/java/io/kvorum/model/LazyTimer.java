@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A timer for deadlines that are rarely reached. The JDK's timers, and a timed wait on a virtual thread, wake a timer thread for each
- * deadline that is set or cancelled. This one passes a deadline on to them only when it is near. Thread-safe.
+ * deadline that is set or cancelled. This timer passes a deadline to the JDK only when the deadline is near. Thread-safe.
  */
 public final class LazyTimer {
     private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
@@ -109,7 +109,7 @@ public final class LazyTimer {
             this.task = task;
         }
 
-        /** A task that is due at this moment may still run. */
+        /** Cancels the task. A task that is due at this moment may still run. */
         public void cancel() {
             isCancelled = true;
             distant.remove(this);

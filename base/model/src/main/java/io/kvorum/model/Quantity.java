@@ -90,10 +90,10 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
     }
 
     /**
-     * The text that the API stores for a quantity. This is the canonical form, unless the given digits are already the canonical
-     * ones: upstream then keeps the spelling, such as {@code 1.125} or {@code +1}.
+     * Returns the text that the API stores for a quantity, which is normally the canonical form. If the given digits are already the
+     * canonical ones, the given spelling is kept, as in upstream: for example {@code 1.125} or {@code +1}.
      *
-     * @throws Malformed with upstream's text when it is no quantity
+     * @throws Malformed with upstream's message if the text is not a quantity
      */
     public static String normalize(String text) {
         Quantity quantity = parse(text);

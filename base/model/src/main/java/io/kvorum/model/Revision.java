@@ -30,7 +30,8 @@ public record Revision(long value) implements Comparable<Revision> {
         return Long.toString(value);
     }
 
-    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    // Implemented explicitly, because a record's generated methods are slow until the JIT has fully optimized their
+    // callers.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Revision that && value == that.value;

@@ -13,7 +13,7 @@ class LazyTimerTest {
     private final LazyTimer timer = new LazyTimer();
 
     @Test
-    void aDistantTaskRunsNoEarlierThanDueAndACancelledOneNever() throws Exception {
+    void longDelayedTaskDoesNotRunEarlyAndCancelledTaskNeverRuns() throws Exception {
         long delay = Duration.ofMillis(2100).toNanos();
         var cancelled = new CompletableFuture<Long>();
         var ran = new CompletableFuture<Long>();

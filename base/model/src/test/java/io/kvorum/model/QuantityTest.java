@@ -74,7 +74,7 @@ final class QuantityTest {
         "+8Mi, 8Mi",
         "1024Mi, 1Gi"
     })
-    void theApiKeepsASpellingWhoseDigitsAreCanonical(String given, String stored) {
+    void apiKeepsTheOriginalNotationIfItsDigitsAreCanonical(String given, String stored) {
         assertThat(Quantity.normalize(given)).isEqualTo(stored);
     }
 

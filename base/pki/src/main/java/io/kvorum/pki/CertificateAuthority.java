@@ -212,7 +212,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** A clock that is earlier than the CA's creation is wrong. */
+    /** Corrects a time that is earlier than the CA's creation, which indicates a wrong clock. */
     private Instant plausible(Instant now) {
         Instant birth = certificate().getNotBefore().toInstant();
         return now.isBefore(birth) ? birth : now;

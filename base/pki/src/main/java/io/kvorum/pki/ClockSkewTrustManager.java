@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * the past and must still authenticate its peers. Expired certificates are rejected. Thread-safe.
  */
 final class ClockSkewTrustManager extends X509ExtendedTrustManager {
-    /** The time for which a manager is reused; it validates against the time of its creation. */
+    /**
+     * The time for which an underlying trust manager is reused. Such a manager checks certificate validity against the time at which it
+     * was created.
+     */
     private static final Duration FRESH = Duration.ofMinutes(1);
 
     private final Set<TrustAnchor> anchors = new LinkedHashSet<>();

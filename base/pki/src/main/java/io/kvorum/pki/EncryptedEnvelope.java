@@ -36,7 +36,7 @@ public final class EncryptedEnvelope {
     private static final int TAG_BITS = 128;
     private static final int KEY_BYTES = 32;
     private static final int SALT_BYTES = 16;
-    /** 64 MiB and about a quarter of a second: acceptable for rare use, but expensive for brute force. */
+    /** The scrypt cost, which needs 64 MiB and about a quarter of a second: acceptable for rare use, but expensive for brute force. */
     private static final int COST_BITS = 16;
 
     /** Prevents an untrusted envelope from exhausting memory. */

@@ -53,7 +53,7 @@ public final class Pem {
         return text.toString();
     }
 
-    /** Includes the public key, which many programs require. */
+    /** Encodes a private key as PEM. Includes the public key, which many programs require. */
     public static String encode(PrivateKey key) {
         return written(
                 key instanceof ECPrivateKey ec
@@ -129,12 +129,12 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
-    /** Returns the first key pair in a private key file, which only its owner may be able to read. */
+    /** Returns the first key pair in a private key file. The file must be readable only by its owner. */
     public static KeyPair keyPair(Path file) {
         return keyPairs(file).getFirst();
     }
 
-    /** Returns all key pairs, at least one, in a private key file, which only its owner may be able to read. */
+    /** Returns all key pairs in a private key file, which must contain at least one. The file must be readable only by its owner. */
     public static List<KeyPair> keyPairs(Path file) {
         if (Files.exists(file)) {
             SecretFile.rejectIfReadableByOthers(file);
@@ -198,7 +198,7 @@ public final class Pem {
         }
     }
 
-    /** Reads a private key of any type from a file, which only its owner may be able to read. */
+    /** Reads a private key of any type from a file. The file must be readable only by its owner. */
     public static PrivateKey privateKey(Path file) {
         if (Files.exists(file)) {
             SecretFile.rejectIfReadableByOthers(file);

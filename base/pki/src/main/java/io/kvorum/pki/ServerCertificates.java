@@ -39,7 +39,10 @@ public final class ServerCertificates {
     private final CertificateAuthority requestHeaderCa;
     private final CertificateAuthority etcdServerCa;
     private final CertificateAuthority etcdPeerCa;
-    /** Generated in the background: that takes a second on a slow CPU, and no token is signed before the API server is up. */
+    /**
+     * The service account keys. They are generated in the background, because generation takes a second on a slow CPU and no token is
+     * signed before the API server has started.
+     */
     private final FutureTask<List<KeyPair>> serviceAccountKeys;
 
     private final CertificatesInUse leaves;
@@ -192,7 +195,7 @@ public final class ServerCertificates {
                 new LeafFiles(agentDirectory, "serving-kubelet"), serverCa, LeafProfile.server(nodeName, names));
     }
 
-    /** The supervisor also presents this certificate. */
+    /** Returns the API server's serving certificate, which the supervisor also presents. */
     public Identity apiServing(Names names) {
         return leaves.ensure(
                 new LeafFiles(directory, "serving-kube-apiserver"),

@@ -13,7 +13,7 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
 
 /** Encrypts values in the formats of Kubernetes' encryption providers, without their prefix. Immutable. */
 public sealed interface ValueCipher {
-    /** The generator must be cryptographically secure, such as SecureRandom. */
+    /** Encrypts a value. The random generator must be cryptographically secure, such as SecureRandom. */
     byte[] encrypt(byte[] plain, RandomGenerator random);
 
     /** @throws PkiException if the value was encrypted with another key or was modified */

@@ -49,7 +49,7 @@ final class CaRotationTest {
     }
 
     @Test
-    void oldCaTrustAcceptsLeavesOfTheNewCa() {
+    void clientThatTrustsTheOldCaAcceptsCertificatesOfTheNewCa() {
         assertThatCode(() -> believe(present.chain(), next.issue(PROFILE).chain()))
                 .doesNotThrowAnyException();
     }
@@ -74,7 +74,7 @@ final class CaRotationTest {
 
     /** They require each certificate to be signed by the next one. */
     @Test
-    void javaKeyStoresAcceptItsLeaves() throws Exception {
+    void javaKeyStoresAcceptLeafCertificatesOfTheRotatedCa() throws Exception {
         Identity leaf = next.issue(PROFILE);
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

@@ -26,7 +26,7 @@ class EncryptedEnvelopeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "X25519"})
-    void privateKeyDecryptsForItsPublicKey(String algorithm) throws Exception {
+    void privateKeyDecryptsAnEnvelopeEncryptedWithItsPublicKey(String algorithm) throws Exception {
         KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
         KeyPair others = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
 

@@ -32,7 +32,7 @@ class JoinSecretsTest {
     }
 
     @Test
-    void passwordIsSentWithItsUserAndABootstrapTokenAlone() {
+    void passwordIsSentWithAUserNameAndABootstrapTokenWithoutOne() {
         assertThat(ServerToken.parse("secret").as("node").authorization()).isEqualTo("Basic bm9kZTpzZWNyZXQ=");
         assertThat(ServerToken.parse("abcdef.0123456789abcdef").as("node").authorization())
                 .isEqualTo("Bearer abcdef.0123456789abcdef");

@@ -138,7 +138,7 @@ final class RenewalTest {
     }
 
     @Test
-    void certificateFromAFutureClockIsReissued() {
+    void certificateIssuedWhileTheClockWasAheadIsReissued() {
         ServerCertificates certificates = ServerCertificates.open(directory, clock);
         now = BIRTH.plus(Duration.ofDays(900));
         certificates.admin();

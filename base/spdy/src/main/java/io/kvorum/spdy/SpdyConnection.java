@@ -26,8 +26,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The client side of SPDY/3.1 as the container runtime's streaming server uses it, without flow control or priorities. Any thread may
- * open streams and send; one thread delivers received data to the streams' sinks. Unlike a WebSocket, a stream can be half-closed, which
- * signals the end of a command's input.
+ * open streams and send; one thread delivers received data to each stream's {@code StreamSink}. Unlike a WebSocket, a stream can be
+ * half-closed, which signals the end of a command's input.
  */
 public final class SpdyConnection implements AutoCloseable {
     private static final int WAITING_FRAMES = 64;

@@ -7,7 +7,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One SPDY stream. One thread sends, its sink receives, and any thread may wait for it. */
+/**
+ * One SPDY stream. One thread sends data, a {@code StreamSink} receives the incoming data, and any thread may wait for the stream to
+ * end.
+ */
 public final class SpdyStream {
     private final SpdyConnection connection;
     private final int id;

@@ -29,9 +29,15 @@ public final class Tunnel implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
     private static final Duration SEND_LIMIT = Duration.ofSeconds(30);
-    /** A sender blocks while the data queue is full, and closes the tunnel after {@link #SEND_LIMIT} without progress. */
+    /**
+     * The capacity of the data queue. A sender blocks while the queue is full, and closes the tunnel after {@link #SEND_LIMIT} without
+     * progress.
+     */
     private static final int QUEUED = 16;
-    /** Control messages overtake data and never block, because the reader sends them. An overflow closes the tunnel. */
+    /**
+     * The capacity of the queue for control messages. They are sent before queued data and never block, because the reader thread sends
+     * them. An overflow closes the tunnel.
+     */
     private static final int ASIDES = 1024;
 
     private static final byte[] NOTHING = new byte[0];
@@ -73,7 +79,7 @@ public final class Tunnel implements AutoCloseable {
         };
     }
 
-    /** Returns when either side closes the tunnel. */
+    /** Reads and handles messages until either side closes the tunnel. */
     public void serve() {
         Thread writer = Thread.ofVirtual().name("tunnel-writer").start(this::write);
         Thread keeper = Thread.ofVirtual().name("tunnel-keeper").start(this::keep);
@@ -176,7 +182,8 @@ public final class Tunnel implements AutoCloseable {
     /** Forwards the socket to an address that the peer dials. Returns immediately; the tunnel closes the socket. */
     public void carry(Socket socket, String protocol, String address) {
         long id = nextConnection.incrementAndGet();
-        // Registered first, because the peer may respond at once. Started last, so that no data overtakes the request.
+        // Register the connection first, because the peer may respond at once. Start it last, so that no data is sent
+        // before the request.
         TunnelConnection connection = register(id, () -> socket);
         send(Message.of(Message.CONNECT, id, protocol + "/" + address));
         start(connection);

@@ -15,8 +15,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection in a tunnel, whose local end is a socket. Two threads copy its data. The tunnel's reader delivers the peer's data and
- * never blocks here: a peer that sends too fast receives a pause message, and the connection is closed if it ignores that.
+ * One connection in a tunnel, whose local end is a socket. Two threads copy its data. The tunnel's reader thread delivers the peer's
+ * data without blocking: a peer that sends too fast receives a pause message, and the connection is closed if the peer ignores that
+ * message.
  */
 final class TunnelConnection {
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -38,7 +39,7 @@ final class TunnelConnection {
     private final long id;
     private final Opening opening;
     private final long begun = System.nanoTime();
-    /** Bounded by {@link #take}. */
+    /** The data received from the peer. {@link #take} limits the size of this queue. */
     private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
 
     private final AtomicInteger receivedBytes = new AtomicInteger();

@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Writes the events of all components of a process on a dedicated thread. Events are dropped while 10,000 are queued. */
 final class EventWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
-    /** On a busy server pods are scheduled faster than one thread writes their events. */
+    /** The maximum number of queued events. On a busy server, pods are scheduled faster than one thread can write their events. */
     private static final int WAITING = 10_000;
 
     private static final int REMEMBERED = 1024;
@@ -46,7 +46,10 @@ final class EventWriter implements AutoCloseable {
     private static final DateTimeFormatter MICROSECONDS =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
-    /** From the tenth distinct message of one reason on, events are combined until there is a pause of ten minutes. */
+    /**
+     * The number of distinct messages with one reason at which events start to be combined. They are combined until there is a pause of
+     * ten minutes.
+     */
     private static final int SIMILAR_MESSAGES = 10;
 
     private static final Duration SIMILAR_PAUSE = Duration.ofMinutes(10);

@@ -119,7 +119,7 @@ public final class Informer<T extends HasMetadata> {
         return listed;
     }
 
-    /** Returns true if the first list has arrived: before that, a controller would act on incomplete data. */
+    /** Returns true if the initial list has arrived. Until then, a controller would act on incomplete data. */
     public boolean isListed() {
         return listed.isDone() && !listed.isCompletedExceptionally();
     }

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reduces the memory of an object that an informer is about to store. A Secret loses its data, which readers get from the API. A pod
- * shares the parts that are equal in its previous version or else in the last pod, which usually has the same template. Not thread-safe.
+ * Reduces the memory use of an object that an informer is about to store. A Secret's data is removed; readers get the data from the API
+ * server. A pod shares equal parts with its previous version, or else with the last pod processed, which usually has the same template.
+ * Not thread-safe.
  */
 final class InformerTransform {
     private @Nullable Pod lastPod;

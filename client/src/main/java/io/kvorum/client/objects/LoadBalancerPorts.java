@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The ports of a node that ServiceLB holds. It writes them into an annotation, which the scheduler reads. Stateless. */
+/** The node's ports that ServiceLB uses. ServiceLB writes them into an annotation, which the scheduler reads. Stateless. */
 public final class LoadBalancerPorts {
     public static final String ANNOTATION = "kvorum.io/load-balancer-ports";
 

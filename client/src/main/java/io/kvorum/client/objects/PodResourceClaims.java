@@ -34,14 +34,17 @@ public final class PodResourceClaims {
                         isUnneeded(pod, reference) || keyOf(pod, reference).isPresent());
     }
 
-    /** Empty until the claim is created from its template, and permanently if no claim is needed. */
+    /**
+     * Returns the key of the referenced claim. The result is empty until the claim is created from its template, and stays empty if no
+     * claim is needed.
+     */
     public static Optional<ObjectKey> keyOf(Pod pod, PodResourceClaim reference) {
         return Optional.ofNullable(reference.getResourceClaimName())
                 .or(() -> statusOf(pod, reference).map(PodResourceClaimStatus::getResourceClaimName))
                 .map(name -> new ObjectKey(pod.getMetadata().getNamespace(), name));
     }
 
-    /** A status entry without a name means that no claim is needed. */
+    /** Returns true if the pod needs no claim for this reference, which a status entry without a claim name indicates. */
     public static boolean isUnneeded(Pod pod, PodResourceClaim reference) {
         return reference.getResourceClaimName() == null
                 && statusOf(pod, reference)

@@ -203,7 +203,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
     private void beginWork(K key, long now) {
         long since = Objects.requireNonNull(waitingSinceNanos.remove(key));
         workingSinceNanos.put(key, now);
-        observer.taken(Math.max(0, now - since)); // a key that was just promoted was added after now
+        observer.taken(Math.max(0, now - since)); // a delayed key that was just queued has an add time later than `now`
     }
 
     private void promote(long now) {

@@ -11,7 +11,7 @@ public final class VolumeAnnotations {
     /** On a claim: the provisioner that is to create its volume. */
     public static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
 
-    /** The same, for legacy provisioners. */
+    /** On a claim: the provisioner that is to create its volume, in the annotation that legacy provisioners read. */
     public static final String OLD_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
 
     /** On a claim: binding has completed, so the claim is Lost if its volume is missing. */

@@ -77,7 +77,8 @@ public final class BootstrapDataWriter implements AutoCloseable {
     }
 
     /**
-     * Writes the bootstrap data unless the store has any, even under another token, which would create a second cluster.
+     * Writes the bootstrap data unless the store already has bootstrap data under any token, because a second write would create a
+     * second cluster.
      *
      * @return false if the store already has bootstrap data
      */

@@ -86,7 +86,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         }
     }
 
-    /** Validates the CAs given. An empty set is invalid too. */
+    /** Validates the given CAs and returns the problem, if any. An empty set of CAs is invalid. */
     private Optional<String> problem(JsonNode given, boolean isForced) {
         int found = 0;
         for (CaFiles files : CaFiles.ALL) {
@@ -119,7 +119,10 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         return serviceKeyProblem(serviceKey, isForced);
     }
 
-    /** Removing a key invalidates all tokens that it signed, so every pod would lose API access. */
+    /**
+     * Returns the problem with the new service account key, if any. Removing a key invalidates all tokens that it signed, so every pod
+     * would lose API access.
+     */
     private Optional<String> serviceKeyProblem(String serviceKey, boolean isForced) {
         try {
             PublicKey present = Pem.keyPair(serverDirectory.resolve("tls/" + CaFiles.SERVICE_KEY_FILE))
@@ -145,7 +148,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         }
     }
 
-    /** CAs that are not given keep their stored value, because this server's disk may be out of date. */
+    /** Writes the given CAs to the store. The other CAs keep their stored value, because this server's disk may be out of date. */
     private void put(JsonNode given) throws IOException {
         String secret = password.get();
         Optional<BootstrapData> found = BootstrapData.read(store, secret, Consistency.LINEARIZABLE);

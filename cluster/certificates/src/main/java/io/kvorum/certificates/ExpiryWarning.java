@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 public final class ExpiryWarning {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryWarning.class);
     private static final Duration AUTHORITY = Duration.ofDays(365);
-    /** Leaf certificates are renewed 120 days before they expire. */
+    /**
+     * The remaining lifetime below which a leaf certificate causes a warning. Leaf certificates are normally renewed 120 days before
+     * they expire.
+     */
     private static final Duration LEAF = Duration.ofDays(30);
 
     private static final Duration EVERY = Duration.ofHours(12);

@@ -16,8 +16,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Rotates the server token to the configured text if the cluster uses the guessable number that YAML parsed from it, such as Infinity
- * for {@code 12e4567}. Runs on a virtual thread as soon as the store accepts writes.
+ * Corrects a server token that YAML parsed as a guessable number, such as Infinity for {@code 12e4567}: if the cluster uses that number,
+ * the token is rotated to the configured text. Runs on a virtual thread as soon as the store accepts writes.
  */
 public final class NumericTokenCorrection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NumericTokenCorrection.class);
@@ -42,7 +42,7 @@ public final class NumericTokenCorrection implements AutoCloseable {
         return correction;
     }
 
-    /** The result of parsing the password as a YAML number; empty if that does not change it. */
+    /** Returns the result of parsing the password as a YAML number; empty if parsing does not change the password. */
     public static Optional<String> numberIn(String password) {
         try {
             Object loaded = new Load(LoadSettings.builder().build()).loadFromString(password);

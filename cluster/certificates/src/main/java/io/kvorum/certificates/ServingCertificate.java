@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
 public final class ServingCertificate {
     private static final Logger LOG = LoggerFactory.getLogger(ServingCertificate.class);
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9:]([-A-Za-z0-9.:]{0,251}[A-Za-z0-9])?");
-    /** More SANs would slow down every handshake, so even token holders cannot add them. */
+    /**
+     * The maximum number of SANs added at run time, even for clients with a valid token, because more SANs would slow down every
+     * handshake.
+     */
     private static final int MAX_LEARNED = 32;
 
     private final ServerCertificates certificates;

@@ -117,9 +117,9 @@ public final class SharedBootstrapData {
     }
 
     /**
-     * Writes this disk's bootstrap data to the datastore, unless another server did so first, with any token.
+     * Writes this disk's bootstrap data to the datastore, unless another server has already written bootstrap data, with any token.
      *
-     * @return false if one did; the caller must then use its data
+     * @return false if another server was first; the caller must then use that server's data
      */
     public boolean put(String password) {
         try {

@@ -61,7 +61,7 @@ public final class TokenClient implements AutoCloseable {
     private final URI server;
     private final ReloadableKeyManager user;
     private final X509ExtendedTrustManager trust;
-    /** Created only for writes, because loading it would make read-only commands several times slower. */
+    /** The API client, created only for writes, because loading it would make read-only commands several times slower. */
     private @Nullable KubernetesClient client;
     /** The server CA in PEM, whose hash is in the tokens. */
     private final String authority;
@@ -177,7 +177,7 @@ public final class TokenClient implements AutoCloseable {
         return new ServerToken(ServerToken.hash(authority), "", token).secureForm();
     }
 
-    /** Letters and digits, as in kubeadm's tokens. */
+    /** Returns a random string of letters and digits, as in kubeadm's tokens. */
     private static String random(int length, SecureRandom random) {
         var text = new StringBuilder();
         for (int i = 0; i < length; i++) {
@@ -186,7 +186,7 @@ public final class TokenClient implements AutoCloseable {
         return text.toString();
     }
 
-    /** Sorted by ID. */
+    /** Lists the bootstrap tokens, sorted by ID. */
     public List<BootstrapToken> list() {
         List<BootstrapToken> tokens = new ArrayList<>();
         for (JsonNode secret : read(SECRETS_OF_TOKENS).path("items")) {

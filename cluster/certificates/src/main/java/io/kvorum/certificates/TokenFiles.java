@@ -78,7 +78,10 @@ public final class TokenFiles {
         }
     }
 
-    /** Also true if the cluster has the number that YAML parsed from the text; {@link NumericTokenCorrection} corrects that. */
+    /**
+     * Returns true if the tokens have the same password, or if the present password is the number that YAML parsed from the wanted one;
+     * {@link NumericTokenCorrection} corrects such a password.
+     */
     private static boolean isSame(ServerToken present, ServerToken wanted) {
         return present.hasPassword(wanted.password())
                 || NumericTokenCorrection.numberIn(wanted.password())
@@ -86,7 +89,7 @@ public final class TokenFiles {
                         .isPresent();
     }
 
-    /** Also true for the hash of a previous CA that cross-signed the current one. */
+    /** Returns true if the hash is that of the current server CA, or of a previous CA that cross-signed the current one. */
     private static boolean isPinned(String hash, String serverCaPem) {
         return hash.equalsIgnoreCase(ServerToken.hash(serverCaPem))
                 || Pem.certificatesIn(serverCaPem).stream()

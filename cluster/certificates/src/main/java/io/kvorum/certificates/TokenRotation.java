@@ -111,7 +111,7 @@ public final class TokenRotation implements Endpoint {
         return untold;
     }
 
-    /** Starts from the stored data, because this server's disk may be out of date. */
+    /** Re-encrypts the bootstrap data with the new token. Reads the data from the store, because this server's disk may be out of date. */
     private void encryptAgain(ServerToken old, ServerToken fresh) throws IOException {
         Key before = Key.of(BootstrapCipher.storageKey(old.password()));
         Optional<BootstrapData> found = BootstrapData.read(store, old.password(), Consistency.LINEARIZABLE);

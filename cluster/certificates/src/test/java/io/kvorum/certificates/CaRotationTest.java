@@ -177,7 +177,7 @@ class CaRotationTest {
     }
 
     @Test
-    void anInterruptedStartIsFinishedByTheNext() throws IOException {
+    void caRotationInterruptedDuringStartupIsFinishedAtTheNextStart() throws IOException {
         put(successorOfServerCa(), "");
         Files.move(first.resolve("tls"), first.resolve("tls-cut-off"));
 

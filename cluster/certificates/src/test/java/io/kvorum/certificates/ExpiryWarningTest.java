@@ -35,7 +35,7 @@ class ExpiryWarningTest {
     }
 
     @Test
-    void warnsAYearBeforeACaExpiresAndWhenALeafsRenewalMustHaveFailed() {
+    void warnsOneYearBeforeCaExpiryAndWhenALeafRenewalIsOverdue() {
         warning.look(List.of(authority(days(366)), leaf(days(31))));
         assertThat(told).isEmpty();
 

@@ -115,7 +115,7 @@ class SharedBootstrapDataTest {
     }
 
     @Test
-    void aTokenThatWasRotatedWhileTheServerWasOffIsReplacedByTheGivenOne() throws IOException {
+    void configuredTokenReplacesTheStoredOneAfterARotationWhileTheServerWasDown() throws IOException {
         beginAtFirst();
         Files.createDirectories(second);
         Files.writeString(second.resolve("token"), "old\n");

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Changes nothing until the snapshot and the token are verified. Not thread-safe.
  */
 public final class ClusterReset {
-    /** K3s's wording, which scripts match. */
+    /** The message after a successful reset. It has K3s's wording, which scripts match. */
     private static final String DONE =
             "Managed etcd cluster membership has been reset, restart without --cluster-reset flag now. "
                     + "Backup and delete ${datadir}/server/db on each peer etcd server and rejoin the nodes";
@@ -119,7 +119,10 @@ public final class ClusterReset {
                 });
     }
 
-    /** If S3 is configured, a name refers to a snapshot there, unless it is the path of a local file. */
+    /**
+     * Returns the file of the requested snapshot. If S3 is configured, a name refers to a snapshot in S3, unless the name is the path of
+     * a local file.
+     */
     private Path found(String wanted) {
         Path directory = request.snapshots().directory();
         boolean isInBucket = BucketDownload.isAddress(wanted)

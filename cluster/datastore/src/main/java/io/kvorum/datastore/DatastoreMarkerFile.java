@@ -9,8 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that records which datastore a server uses, if the data directory does not show it. Without it, a server that lost its
- * endpoint, for example in a reinstallation, would create a new cluster and delete the old cluster's pods. Not thread-safe.
+ * A file that records which datastore a server uses, if the data directory does not otherwise show that. Without this file, a server
+ * that lost its datastore endpoint, for example in a reinstallation, would create a new cluster and delete the old cluster's pods. Not
+ * thread-safe.
  *
  * @param serverDirectory {@code <data-dir>/server}
  */
@@ -19,7 +20,7 @@ public record DatastoreMarkerFile(Path serverDirectory) {
         return serverDirectory.resolve("db/server/datastore");
     }
 
-    /** K3s's default {@code state.db} needs no record. */
+    /** Records the datastore, unless it is K3s's default {@code state.db}. */
     public void write(SelectedDatastore datastore) {
         if (Datastore.defaultIn(serverDirectory).file().equals(datastore.file())) {
             delete();

@@ -38,7 +38,7 @@ public final class DatastoreMigration {
     private static final Logger LOG = LoggerFactory.getLogger(DatastoreMigration.class);
     private static final String MARK = "moved";
 
-    /** Longer than a shared datastore takes to replace a killed leader. */
+    /** The timeout for this server to become the leader. It is longer than a shared datastore takes to replace a killed leader. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
     private final DatastoreSettings config;
@@ -118,7 +118,10 @@ public final class DatastoreMigration {
         return Files.exists(StoreOrigin.storeDirectory(serverDirectory).resolve(MARK));
     }
 
-    /** Also renames the journal files, which hold the latest changes or the undo data of an interrupted transaction. */
+    /**
+     * Renames the SQLite file together with its journal files, which hold the latest changes or the undo data of an interrupted
+     * transaction.
+     */
     private void setFileAside() {
         Path mark = StoreOrigin.storeDirectory(config.serverDirectory()).resolve(MARK);
         if (!Files.exists(mark)) {

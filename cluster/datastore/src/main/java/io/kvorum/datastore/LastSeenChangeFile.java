@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class LastSeenChangeFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LastSeenChangeFile.class);
-    /** A restored backup is normally older than this, and infrequent writes spare the disk. */
+    /**
+     * The interval between writes of the file. A restored backup is normally older than this interval, and infrequent writes reduce disk
+     * load.
+     */
     private static final Duration EVERY = Duration.ofMinutes(1);
 
     private final Path file;

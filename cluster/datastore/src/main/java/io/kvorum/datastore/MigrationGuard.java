@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Keeps a migration from a shared datastore to embedded etcd from splitting the cluster. The migration needs the datastore to itself,
- * and leaves a key in it that stops other servers from using it. Used by the starting thread.
+ * Prevents a migration from a shared datastore to embedded etcd from splitting the cluster. The migration requires exclusive use of the
+ * datastore, and leaves a key there that stops other servers from using the datastore. Used by the starting thread.
  */
 public final class MigrationGuard {
     private static final Key KEY = Key.of("/kvorum/migrated");
@@ -38,9 +38,9 @@ public final class MigrationGuard {
     }
 
     /**
-     * Waits until this server leads. While other servers are running, one of them does.
+     * Waits until this server is the leader. While other servers are running, one of them is the leader.
      *
-     * @throws OperatorError if it does not, or if another server has migrated the datastore
+     * @throws OperatorError if this server does not become the leader in time, or if another server has migrated the datastore
      */
     public Fence awaitSoleUse(Duration timeout) {
         Optional<String> mark = read();
@@ -66,7 +66,10 @@ public final class MigrationGuard {
         }
     }
 
-    /** The local copy comes first: it lets this server repeat a migration that was interrupted. */
+    /**
+     * Writes the migration marker to a local file and then to the datastore. The file comes first, because it lets this server repeat an
+     * interrupted migration.
+     */
     public void write(Fence fence) {
         String mark = ownMark().orElseGet(() -> config.nodeName() + " " + UUID.randomUUID());
         AtomicFile.write(file(), mark, "rw-------");

@@ -104,7 +104,7 @@ public final class MigrationRequest {
         }
     }
 
-    /** Renaming works on a full disk. */
+    /** Renames a marker file, because renaming works even on a full disk. */
     private static void rename(Path from, Path to, Instant now) {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);

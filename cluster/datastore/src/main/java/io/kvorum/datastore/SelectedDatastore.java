@@ -75,8 +75,9 @@ public record SelectedDatastore(
     }
 
     /**
-     * Returns true if the server must join another cluster. A server that created its own cluster in SQLite keeps it, as with embedded
-     * etcd. Otherwise a {@code --server} address that leads back to it, such as a load balancer's, would block its startup.
+     * Returns true if the server must join another cluster. A server that created its own cluster in SQLite keeps that cluster, as with
+     * embedded etcd. Otherwise a {@code --server} address that leads back to this server, such as a load balancer's, would block
+     * startup.
      */
     private static boolean joins(DatastoreSettings config) {
         if (!config.joins()) {
@@ -91,7 +92,10 @@ public record SelectedDatastore(
         return own.isEmpty();
     }
 
-    /** The first release ignores SQLite, and creates an empty etcd when it is started on the data of a later one. */
+    /**
+     * Rejects a data directory that holds a second cluster. Kvorum's first release ignores SQLite, and creates an empty etcd when it is
+     * started on the data of a later release.
+     */
     private static void rejectSecondCluster(Path server) {
         Path file = Datastore.defaultIn(server).file();
         if (Files.exists(file)
@@ -172,7 +176,7 @@ public record SelectedDatastore(
                 node);
     }
 
-    /** The quota applies only to SQLite; a database server has its own limits. */
+    /** Returns the settings for a SQLite file. The quota applies only to SQLite; a database server has its own limits. */
     private static SqlSettings fileSettings(DatastoreSettings config) {
         return SqlSettings.DEFAULT.withQuotaBytes(config.quotaBytes().get().orElse(SqlSettings.NO_QUOTA));
     }

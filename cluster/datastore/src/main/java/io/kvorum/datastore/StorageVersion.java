@@ -48,7 +48,7 @@ public record StorageVersion(Path serverDirectory) {
         return read().equals(ownLine());
     }
 
-    /** A full disk must not keep the server from starting, and the next start writes it again. */
+    /** Writes the version file. A full disk must not keep the server from starting; the next start writes the file again. */
     public void write() {
         try {
             if (!isOfThisRelease()) {
@@ -63,7 +63,7 @@ public record StorageVersion(Path serverDirectory) {
         return SUPPORTED + " " + Version.CURRENT.kubernetes();
     }
 
-    /** Later formats may add lines. */
+    /** Reads the version file, to which later formats may add lines. */
     private String read() {
         try {
             return Files.readString(file(), StandardCharsets.ISO_8859_1)

@@ -50,7 +50,7 @@ class MigrationRequestTest {
     }
 
     @Test
-    void insufficientDiskSpaceIsAnObstacle() {
+    void insufficientDiskSpacePreventsTheMigration() {
         var changeOver = new MigrationRequest(directory);
 
         assertThat(changeOver.obstacle(NOW, 1000 * MIB, 600 * MIB))

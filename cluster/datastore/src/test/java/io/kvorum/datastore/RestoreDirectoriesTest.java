@@ -72,7 +72,7 @@ class RestoreDirectoriesTest {
     }
 
     @Test
-    void snapshotCasReplaceTheCurrentOnesWhichAreBackedUp() throws IOException {
+    void currentCasAreBackedUpAndReplacedByThoseOfTheSnapshot() throws IOException {
         Files.createDirectories(server.resolve("tls"));
         Files.writeString(server.resolve("tls/server-ca.crt"), "old authority");
         Files.createDirectories(server.resolve("agent"));

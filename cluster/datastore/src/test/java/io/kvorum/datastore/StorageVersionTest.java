@@ -34,7 +34,7 @@ class StorageVersionTest {
     }
 
     @Test
-    void newerFormatIsRejectedWithItsRelease() throws IOException {
+    void newerFormatIsRejectedAndTheErrorNamesTheReleaseThatWroteIt() throws IOException {
         assertThatThrownBy(with("4 v1.40.0+kvorum9\nmore\n")::rejectNewer)
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContainingAll("v1.40.0+kvorum9", "storage version 4", "--cluster-reset-restore-path");

@@ -61,7 +61,7 @@ record Addon(
         }
     }
 
-    /** The manifests directory may have a different path on each server. */
+    /** Returns true if this Addon tracks the file. The manifests directory may have a different path on each server. */
     boolean isOf(Path file) {
         return source.isEmpty() || belowManifests(source).equals(belowManifests(file.toString()));
     }

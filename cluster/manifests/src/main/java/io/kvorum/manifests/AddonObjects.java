@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 record AddonObjects(ManifestApi cluster) {
     private static final String ALL = "/apis/%s/namespaces/%s/addons".formatted(Addon.VERSION, Addon.NAMESPACE);
 
-    /** Keyed by name. */
+    /** Returns all Addons, keyed by name. */
     Map<String, Addon> all() throws IOException {
         ObjectNode list =
                 cluster.find(ALL).orElseThrow(() -> new IOException("the Addon resource is not available yet"));

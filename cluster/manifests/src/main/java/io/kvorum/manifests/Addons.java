@@ -17,7 +17,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Applies the files in a server's {@code manifests} directory to the cluster. */
 public final class Addons implements ServerComponent {
     private static final Duration LOOK = Duration.ofSeconds(15);
-    /** A copy over a slow network may pause for this long. Applying half a file would prune the objects of the other half. */
+    /**
+     * The time for which a file must be unchanged before it is applied, because a copy over a slow network may pause for this long.
+     * Applying an incomplete file would prune the objects that are still missing from it.
+     */
     private static final Duration SETTLED = Duration.ofSeconds(5);
 
     private final Manifests manifests;

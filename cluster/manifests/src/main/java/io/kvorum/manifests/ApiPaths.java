@@ -22,7 +22,7 @@ record ApiPaths(ManifestApi cluster) {
             return base + inVersion(object);
         }
 
-        /** The same for all API versions of the object. */
+        /** Returns an identifier of the object that is the same in all API versions. */
         String identity(JsonNode object) {
             return base.substring(0, base.lastIndexOf('/')) + inVersion(object);
         }

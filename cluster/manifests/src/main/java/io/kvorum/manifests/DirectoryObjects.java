@@ -37,7 +37,7 @@ record DirectoryObjects(ManifestDirectory directory, ManifestApi cluster, Instan
         return Optional.of(identities);
     }
 
-    /** False for other YAML, such as chart values or Kustomize files. */
+    /** Returns true if the document is a Kubernetes manifest, and false for other YAML, such as chart values or Kustomize files. */
     private static boolean isManifest(JsonNode document) {
         return (document.has("apiVersion") || document.has("kind"))
                 && !document.path("kind").asString("").equals("Kustomization");

@@ -37,7 +37,7 @@ final class K3sCrdInstaller {
         }
     }
 
-    /** Also creates the missing definitions. */
+    /** Creates the missing definitions, and returns true if all definitions are served. */
     boolean areServed() throws IOException {
         if (!areApplied) {
             for (ObjectNode definition : definitions) {

@@ -28,7 +28,10 @@ record K3sFields(ManifestApi cluster) {
         }
     }
 
-    /** Before 1.21.2, one entry also had the fields that controllers wrote, such as a volume's claim. That entry stays with K3s. */
+    /**
+     * Returns true if this managed fields entry holds the fields that K3s applied. Before 1.21.2, a single entry also held the fields
+     * that controllers wrote, such as a volume's claim; K3s remains the owner of such an entry.
+     */
     private static boolean areOfK3s(JsonNode owner) {
         return owner.path("operation").asString("").equals("Update")
                 && owner.path("manager").asString("").startsWith("deploy@")

@@ -11,7 +11,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Applies a manifest without the unknown fields and repeated list keys that server-side apply rejects, because K3s deploys such
- * manifests. The server's message names them, which also works for custom resources. Stateless.
+ * manifests. The fields and keys to remove are taken from the API server's error message, so this also works for custom resources.
+ * Stateless.
  */
 final class LenientApply {
     private static final int TRIES = 10;

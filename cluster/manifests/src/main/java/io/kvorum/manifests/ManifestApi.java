@@ -12,7 +12,7 @@ interface ManifestApi {
     /** @return empty if the object does not exist */
     Optional<ObjectNode> find(String path) throws IOException;
 
-    /** Writes nothing if the object was concurrently changed or deleted. */
+    /** Replaces the object, unless it was concurrently changed or deleted. */
     void replace(String path, ObjectNode object) throws IOException;
 
     /**
@@ -22,6 +22,6 @@ interface ManifestApi {
      */
     ObjectNode apply(String path, ObjectNode object) throws IOException;
 
-    /** Succeeds if the object does not exist. */
+    /** Deletes the object. Succeeds if the object does not exist. */
     void delete(String path) throws IOException;
 }

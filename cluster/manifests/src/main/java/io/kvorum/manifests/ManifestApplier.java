@@ -101,9 +101,10 @@ final class ManifestApplier {
     }
 
     /**
-     * Deletes the file's objects except those in {@code kept}. An object that moved to another file stays, with its data.
+     * Deletes the file's objects except those in {@code kept}. An object that moved to another file is not deleted, so it keeps its
+     * data.
      *
-     * @return false while that cannot be determined
+     * @return false while it is unknown whether an object has moved
      */
     private boolean deleteOthers(Addon addon, Set<String> kept) throws IOException {
         Map<String, String> others = new ObjectSet(addon.name(), cluster).others(addon.kinds(), kept);

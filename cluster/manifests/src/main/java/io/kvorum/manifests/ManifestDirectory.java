@@ -110,8 +110,9 @@ final class ManifestDirectory {
     }
 
     /**
-     * @return empty if the file seems to be still being written, because half a file would prune the objects of the other half
-     * @throws IOException if it is unreadable or too large
+     * @return empty if the file seems to be still being written, because applying an incomplete file would prune the objects that are
+     *     still missing from it
+     * @throws IOException if the file is unreadable or too large
      */
     Optional<ManifestFile> read(Path path, Instant now) throws IOException {
         Instant changed = changed(path);
@@ -132,7 +133,10 @@ final class ManifestDirectory {
         }
     }
 
-    /** Unlike the modification time, this also changes when an old file replaces a newer one. */
+    /**
+     * Returns the time at which the file last changed on this host. Unlike the modification time, it also advances when an old file
+     * replaces a newer one.
+     */
     private static Instant changed(Path path) throws IOException {
         return ((FileTime) Files.getAttribute(path, "unix:ctime")).toInstant();
     }

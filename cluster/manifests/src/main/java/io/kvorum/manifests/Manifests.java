@@ -140,7 +140,10 @@ final class Manifests implements AutoCloseable {
         return true;
     }
 
-    /** Servers get a new version of a file one at a time. Older copies on the others must not be applied in the meantime, or at startup. */
+    /**
+     * Returns true if this server should apply the file. Servers get a new version of a file one at a time, and the other servers must
+     * not apply their older copies in the meantime or at startup.
+     */
     private boolean isToBeApplied(ManifestFile file, @Nullable Addon addon) {
         if (addon == null) {
             return true;

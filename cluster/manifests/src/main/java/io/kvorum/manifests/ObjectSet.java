@@ -92,7 +92,10 @@ record ObjectSet(String owner, ManifestApi cluster) {
         }
     }
 
-    /** Objects that controllers derive, such as a Service's endpoints, may have copied its labels. */
+    /**
+     * Returns true if the object was applied from this file. Objects that controllers derive, such as a Service's endpoints, may carry
+     * labels copied from an applied object.
+     */
     private boolean isOwned(JsonNode item) {
         return item.path("metadata")
                 .path("annotations")
@@ -101,7 +104,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
                 .equals(owner);
     }
 
-    /** K3s's format; the core group is empty. */
+    /** Returns the object's API version and kind in K3s's format, in which the core group is empty. */
     static String kind(JsonNode object) {
         String version = object.path("apiVersion").asString("");
         return (version.contains("/") ? "" : "/") + version + ", Kind="

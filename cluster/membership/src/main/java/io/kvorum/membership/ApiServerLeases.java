@@ -33,7 +33,7 @@ final class ApiServerLeases implements ApiServerAddresses {
     private final String address;
     private final LeaseId lease;
     private final CountDownLatch closing = new CountDownLatch(1);
-    /** A lease may have been granted although its key could not be written. */
+    /** True if this server's key has been written. A lease may have been granted although its key could not be written. */
     private boolean isAnnounced;
 
     ApiServerLeases(EmbeddedStore store, String address, RandomGenerator random) {

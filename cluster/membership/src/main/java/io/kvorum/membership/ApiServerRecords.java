@@ -29,9 +29,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Lists the API servers that share an external datastore. Each periodically rewrites its record under upstream's key, and a server whose
- * record stops changing is considered down. Unchanged polls are counted instead of time, so a datastore outage removes no server. Writes
- * on a virtual thread. Thread-safe.
+ * Lists the API servers that share an external datastore. Each server periodically rewrites its record under upstream's key, and a
+ * server whose record stops changing is considered down. This class counts the polls that find a record unchanged, not the elapsed time,
+ * so a datastore outage removes no server. Writes on a virtual thread. Thread-safe.
  */
 final class ApiServerRecords implements ApiServerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerRecords.class);
@@ -135,7 +135,7 @@ final class ApiServerRecords implements ApiServerAddresses {
                 .toList();
     }
 
-    /** The other Kvorum servers. A record that does not identify one is from K3s. */
+    /** Returns the other Kvorum servers. A record that does not identify a Kvorum server was written by K3s. */
     List<ClusterMember> others() {
         List<ClusterMember> others = new ArrayList<>();
         sightings.forEach((place, sighting) -> {

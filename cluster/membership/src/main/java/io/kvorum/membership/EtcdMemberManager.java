@@ -101,7 +101,7 @@ public final class EtcdMemberManager implements StoreMembers {
         return members.all().stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** First removes the member that the new one replaces: that of the same node, whose data or host was lost. */
+    /** Removes the member that the new member replaces: an earlier member of the same node, whose data or host was lost. */
     private void clearPlace(String nodeName, StoreMember newcomer) {
         for (ClusterMember member : members.all()) {
             boolean isSameAddress = member.peerUrls().stream().anyMatch(newcomer.peerUrls()::contains);
@@ -124,7 +124,7 @@ public final class EtcdMemberManager implements StoreMembers {
         }
     }
 
-    /** A member's name is its node's name followed by 8 hex digits. */
+    /** Returns the node name in a member's name, which is the node name followed by 8 hex digits. */
     public static String nodeOf(String memberName) {
         int dash = memberName.lastIndexOf('-');
         return dash < 0 ? memberName : memberName.substring(0, dash);

@@ -31,7 +31,10 @@ record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure
         return true;
     }
 
-    /** The leader does not remove itself; the next leader does, unless there is no other member. */
+    /**
+     * Returns true if the removal of this server's member is left to the next leader. The leader does not remove itself, unless there is
+     * no other member.
+     */
     private boolean isHandedOn(MemberId self) {
         Optional<ClusterMember> next = store.members().all().stream()
                 .filter(one -> !one.id().equals(self) && !one.isLearner())

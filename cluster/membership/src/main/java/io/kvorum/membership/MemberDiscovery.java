@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class MemberDiscovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
     private static final Duration EVERY = Duration.ofSeconds(2);
-    /** Networks this small have no broadcast address. */
+    /** The prefix length from which a network is too small to have a broadcast address. */
     private static final int POINT_TO_POINT = 31;
 
     private final MemberAnnouncement own;
@@ -96,7 +96,10 @@ public final class MemberDiscovery implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Computed, because an interface reports no broadcast address unless one was set, and {@code ip addr add} sets none by default. */
+    /**
+     * Computes the network's broadcast address, because an interface reports none unless one was set, and {@code ip addr add} sets none
+     * by default.
+     */
     static Optional<InetAddress> broadcast(byte[] address, int prefixLength) throws IOException {
         if (address.length != Integer.BYTES) {
             return Optional.empty(); // IPv6 has no broadcast

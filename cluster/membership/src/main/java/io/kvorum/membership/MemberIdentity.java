@@ -53,7 +53,10 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
         return member;
     }
 
-    /** Keeps the member's identity, and takes the cluster ID from its log, by which the other members recognize it. */
+    /**
+     * Keeps the member's identity, and takes the cluster ID from the member's log, because the other members recognize the member by
+     * that ID.
+     */
     public MemberIdentity movedTo(long cluster, Path etcdDirectory) {
         if (cluster == clusterId) {
             return this;

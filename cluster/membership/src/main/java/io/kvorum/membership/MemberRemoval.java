@@ -30,14 +30,17 @@ public final class MemberRemoval implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberRemoval.class);
     private static final String FINALIZER = "wrangler.cattle.io/managed-etcd-controller";
-    /** K3s also puts its finalizer on Nodes. After a migration from K3s, nothing else would remove it. */
+    /**
+     * The finalizers that are removed from a deleted Node. They include K3s's finalizer, which nothing else would remove after a
+     * migration from K3s.
+     */
     private static final List<String> ENDED_WITH_THE_NODE = List.of(FINALIZER, "wrangler.cattle.io/node");
 
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final KubernetesClient client;
     private final Departure departure;
-    /** May contain a Node several times. If it is full, the Node is handled at its next change. */
+    /** The queue of Node changes, which may contain a Node several times. If the queue is full, the Node is handled at its next change. */
     private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>(4096);
 
     private final Thread thread;
@@ -54,7 +57,7 @@ public final class MemberRemoval implements AutoCloseable {
          */
         boolean isDone(String member, String node);
 
-        /** For servers that are not etcd members. */
+        /** Returns the implementation for servers that are not etcd members. */
         static Departure none() {
             return (_, _) -> true;
         }
@@ -152,7 +155,7 @@ public final class MemberRemoval implements AutoCloseable {
         }
     }
 
-    /** The kubelet and the role labeler also write to a starting Node. */
+    /** Modifies a Node. The kubelet and the role labeler may write to a starting Node at the same time. */
     private void edit(String node, UnaryOperator<NodeBuilder> change) {
         var api = new ObjectApi(client);
         api.change(
@@ -161,7 +164,7 @@ public final class MemberRemoval implements AutoCloseable {
                 present -> change.apply(new NodeBuilder(present)).build());
     }
 
-    /** The next node with this name is a different host. */
+    /** Deletes the node's password, because the next node with this name is a different host. */
     private void forgetPassword(String node) {
         client.secrets()
                 .inNamespace("kube-system")

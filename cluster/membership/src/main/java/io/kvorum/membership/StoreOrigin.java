@@ -13,7 +13,7 @@ public enum StoreOrigin {
     DISK,
     /** This server creates a new cluster. */
     NOTHING,
-    /** Other servers replicate it to this one. */
+    /** The other servers replicate the store to this server. */
     CLUSTER;
 
     private static final String MARK = "has-voted";
@@ -43,7 +43,7 @@ public enum StoreOrigin {
         return !KnownServersFile.lastKnownServers(serverDirectory).isEmpty();
     }
 
-    /** From now on, the store on this disk is used regardless of the flags. */
+    /** Records that this server's member is a voter. From then on, the store on this disk is used regardless of the flags. */
     public static void markVoted(Path storeDirectory) {
         Path mark = storeDirectory.resolve(MARK);
         if (!Files.exists(mark)) {

@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns about unreachable etcd members that have no Node. Nothing else shows them, but they count towards quorum, so an operator must
- * decide. Runs on the leader, on a virtual thread.
+ * Warns about unreachable etcd members that have no Node. Such members are not visible anywhere else, but they count towards quorum, so
+ * an operator must decide whether to remove them. Runs on the leader, on a virtual thread.
  */
 public final class UnreachableMembers implements AutoCloseable {
     public static final String REASON = "EtcdMemberGone";
     private static final Logger LOG = LoggerFactory.getLogger(UnreachableMembers.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
-    /** Longer than a new server needs to register its Node and address. */
+    /** The delay before a warning. It is longer than a new server needs to register its Node and address. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Duration REPEAT = Duration.ofHours(12);

@@ -27,7 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) {
     private static final int KEY_BYTES = 32;
     private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
-    /** Longer than any generated prefix. */
+    /** An upper bound on the length of an encrypted value's prefix; it is longer than any generated prefix. */
     private static final int LONGEST_PREFIX = 256;
 
     static final EncryptionConfiguration NONE = new EncryptionConfiguration(true, List.of());
@@ -43,7 +43,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
             this.shown = shown;
         }
 
-        /** The format of K3s's status output. */
+        /** Describes the key in the format of K3s's status output. */
         String shown() {
             return shown;
         }

@@ -73,7 +73,7 @@ public final class EncryptionFiles {
                         "--secrets-encryption-provider must be aescbc or secretbox, not \"%s\"".formatted(word)));
     }
 
-    /** A cluster migrated from K3s may be in the middle of a rotation. */
+    /** Reads the rotation stage. A cluster migrated from K3s may be in the middle of a rotation. */
     private RotationStage stage() throws IOException {
         if (!Files.exists(mark)) {
             return RotationStage.START;
@@ -93,7 +93,7 @@ public final class EncryptionFiles {
     }
 
     /**
-     * Deletes the files unless the restored snapshot has them, because it then predates encryption.
+     * Deletes the encryption files if the restored snapshot does not contain them, because such a snapshot predates encryption.
      *
      * @param document the snapshot's bootstrap data
      */

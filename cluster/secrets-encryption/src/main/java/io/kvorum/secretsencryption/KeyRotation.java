@@ -238,7 +238,7 @@ final class KeyRotation implements AutoCloseable {
         }
     }
 
-    /** Uses K3s's wording. */
+    /** Returns the error for a request in the wrong rotation stage, in K3s's wording. */
     private KeyChangeRejected wrongStage(EncryptionState now) {
         return new KeyChangeRejected(
                 "incorrect stage: %s found on node %s".formatted(now.stage().word(), servers.node()));

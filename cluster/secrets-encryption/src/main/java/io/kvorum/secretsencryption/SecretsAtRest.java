@@ -109,8 +109,8 @@ public final class SecretsAtRest implements ValueEncryption {
         }
         if (!keys.canOpen(stored)) {
             try {
-                look(Consistency.SERIALIZABLE); // the value came from this replica, which therefore has the state with
-                // its key
+                look(Consistency.SERIALIZABLE); // the value came from this replica, so the replica also has the
+                // encryption state with the value's key
             } catch (StoreException e) {
                 LOG.atWarn()
                         .addKeyValue("reason", e.getMessage())
@@ -272,7 +272,7 @@ public final class SecretsAtRest implements ValueEncryption {
         return keys.seal(value, random);
     }
 
-    /** Empty if the value is encrypted with an unknown key. */
+    /** Returns the decrypted value; empty if the value is encrypted with an unknown key. */
     Optional<Bytes> opened(Bytes stored) {
         return keys.open(stored);
     }

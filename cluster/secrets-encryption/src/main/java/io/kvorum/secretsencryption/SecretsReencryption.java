@@ -42,8 +42,8 @@ final class SecretsReencryption {
     }
 
     /**
-     * After the barrier, all other writes use the active key, because they compare the encryption state. So one pass finds every stale
-     * Secret, and the next verifies that.
+     * Rewrites the stale Secrets until a pass finds none. After the initial read barrier, all other writes use the active key, because
+     * they compare the encryption state. So the first pass finds every stale Secret, and the next pass verifies that none remains.
      *
      * @return the number of Secrets rewritten
      * @throws KeyChangeRejected if the state changed concurrently, or a Secret cannot be decrypted

@@ -32,7 +32,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class ServerKeyReports implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKeyReports.class);
-    /** Followed by the member's ID. The value is {@code {"node": "h1", "revision": 17, "hash": ...}}. */
+    /**
+     * The prefix of the report keys, which is followed by the member's ID. Each value looks like {@code {"node": "h1", "revision": 17,
+     * "hash": ...}}.
+     */
     private static final String PREFIX = "/kvorum/secrets-encryption-servers/";
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);

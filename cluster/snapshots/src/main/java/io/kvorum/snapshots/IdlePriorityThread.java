@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs long CPU-bound work on a dedicated thread with idle scheduling priority. On a virtual thread it would block one of only two CPUs
- * for all other requests. It still runs when other threads wait for something that it holds, so it cannot block them indefinitely.
- * Thread-safe.
+ * Runs long CPU-bound work on a dedicated thread with idle scheduling priority. On a virtual thread, the work would make one of only two
+ * CPUs unavailable to all other requests. The thread still runs when other threads wait for a resource that it holds, so it cannot block
+ * them indefinitely. Thread-safe.
  */
 final class IdlePriorityThread {
     private static final Logger LOG = LoggerFactory.getLogger(IdlePriorityThread.class);

@@ -34,7 +34,7 @@ final class NamespaceRestore {
     private static final long MAX_BYTES = 256L << 20;
     private static final String BOOTSTRAP = "/bootstrap/";
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
-    /** Created first, because other objects depend on them. */
+    /** The resources that are created first, because other objects depend on them. */
     private static final List<String> FIRST = List.of(
             "serviceaccounts",
             "secrets",
@@ -200,7 +200,10 @@ final class NamespaceRestore {
         return object.path("metadata").path("namespace").asString("").equals(namespace);
     }
 
-    /** Controllers recreate the objects that they own, and every namespace gets its default objects. */
+    /**
+     * Returns true if the object should be restored. Objects that a controller owns and a namespace's default objects are skipped,
+     * because the cluster recreates them.
+     */
     private static boolean isWanted(ObjectNode object) {
         JsonNode metadata = object.path("metadata");
         for (JsonNode owner : metadata.path("ownerReferences")) {
@@ -217,7 +220,10 @@ final class NamespaceRestore {
         };
     }
 
-    /** Derived from the key. Custom resources are stored under {@code /registry/<group>/<plural>/}. */
+    /**
+     * Returns the resource's plural name, derived from the store key. Custom resources are stored under {@code
+     * /registry/<group>/<plural>/}.
+     */
     private String plural(String key, String namespace) {
         String prefix = key.substring(0, key.lastIndexOf("/" + namespace + "/") + 1);
         ResourceType type = types.get(prefix);
@@ -264,7 +270,7 @@ final class NamespaceRestore {
         return object;
     }
 
-    /** A Job's selector contains its old UID. */
+    /** Prepares a Job to be created again, because its selector contains its old UID. */
     private static void job(ObjectNode job, ObjectNode spec) {
         if (!spec.path("manualSelector").asBoolean(false)) {
             spec.remove("selector");

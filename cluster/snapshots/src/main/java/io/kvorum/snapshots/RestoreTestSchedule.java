@@ -19,9 +19,15 @@ import org.slf4j.event.Level;
 final class RestoreTestSchedule implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreTestSchedule.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
-    /** Leaves the disk to the workloads that start with the server. */
+    /**
+     * The delay of the first test after startup, so that the test does not compete for the disk with the workloads that start with the
+     * server.
+     */
     private static final Duration STARTUP_DELAY = Duration.ofMinutes(10);
-    /** The test may be the reason why the previous process was killed, so it must not cause a crash loop. */
+    /**
+     * The delay of the next test if the previous process was killed during a test. The test may have been the cause, and must not lead
+     * to a crash loop.
+     */
     private static final Duration DELAY_AFTER_KILL = Duration.ofDays(1);
     /** The minimum time between two early tests, because a script may save a snapshot every few minutes. */
     private static final Duration RETRY_PAUSE = Duration.ofHours(1);
@@ -84,7 +90,10 @@ final class RestoreTestSchedule implements AutoCloseable {
         }
     }
 
-    /** Also true for a time far in the future, which a wrong clock recorded. */
+    /**
+     * Returns true if the duration has passed since the given time, or if that time is far in the future because a wrong clock recorded
+     * it.
+     */
     private static boolean hasPassed(Duration duration, Instant since, Instant now) {
         return Duration.between(since, now).abs().compareTo(duration) >= 0;
     }

@@ -31,7 +31,7 @@ final class RestoreTester {
 
     /** The disk space and heap that a test may use. */
     record Spare(long diskBytes, long heapBytes) {
-        /** A test may use half of the free heap. */
+        /** Returns the disk space and heap that a test may use. A test may use half of the free heap. */
         static Spare of(Path directory) {
             Runtime runtime = Runtime.getRuntime();
             long freeHeap = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
@@ -100,7 +100,7 @@ final class RestoreTester {
                 message.substring(0, Math.min(message.length(), MAX_MESSAGE)));
     }
 
-    /** @return true if the directory existed; outside a test, a killed process left it */
+    /** @return true if the scratch directory existed, which outside a test means that a killed process left it behind */
     boolean deleteScratch() {
         boolean exists = Files.exists(scratch);
         try {

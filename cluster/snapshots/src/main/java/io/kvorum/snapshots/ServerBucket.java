@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** A server's S3 operations. An S3 failure never affects the local snapshots. Blocks; thread-safe. */
 final class ServerBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ServerBucket.class);
-    /** Each needs one request. */
+    /** The maximum number of token hashes fetched per call, because each hash needs one request. */
     private static final int MAX_FETCHED = 20;
 
     private final SnapshotSettings settings;
@@ -29,7 +29,7 @@ final class ServerBucket {
     private final S3ConfigSecret secret;
     /** Held for a whole upload, because a new upload deletes unfinished ones as leftovers of a killed process. */
     private final ReentrantLock uploading = new ReentrantLock();
-    /** Keyed by location. */
+    /** The token hashes of the snapshots in S3, keyed by location. */
     private final Map<String, String> tokenHashes = new ConcurrentHashMap<>();
 
     ServerBucket(SnapshotSettings settings, String node, S3ConfigSecret secret) {
@@ -142,7 +142,7 @@ final class ServerBucket {
         }
     }
 
-    /** Reads the Secret each time, so that changes need no restart. */
+    /** Returns the S3 options for the request. Reads the configuration Secret each time, so that changes need no restart. */
     private S3Options options(BucketRequest request) {
         S3Options given = settings.s3().under(request.options());
         return given.secret().map(name -> secret.read(name).under(given)).orElse(given);

@@ -15,6 +15,6 @@ public interface SnapshotApi {
     /** @return false if the object was concurrently changed or deleted */
     boolean replace(String path, ObjectNode object) throws IOException;
 
-    /** Succeeds if the object does not exist. */
+    /** Deletes the object. Succeeds if the object does not exist. */
     void delete(String path) throws IOException;
 }

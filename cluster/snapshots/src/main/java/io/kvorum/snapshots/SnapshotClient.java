@@ -29,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** A client for the local server's snapshot endpoint, authenticated with the server token. Not thread-safe. */
 public final class SnapshotClient {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
-    /** Enough for a hundred gigabytes. Progress lines arrive much more often. */
+    /** The timeout for the server's response, long enough for a snapshot of a hundred gigabytes. Progress lines arrive much more often. */
     private static final Duration ANSWER_LIMIT = Duration.ofHours(2);
 
     private final URI server;

@@ -184,7 +184,7 @@ public final class SnapshotEndpoint implements Endpoint {
         return result;
     }
 
-    /** Once lines are sent, the status code cannot report a failure, so the last line does. */
+    /** Responds with progress lines. The last line reports any failure, because the status code has already been sent by then. */
     private void answerInLines(Exchange exchange, JsonNode request) throws IOException {
         exchange.responseHeaders().set("Content-Type", LINES);
         try (OutputStream out = exchange.respond(200)) {

@@ -37,9 +37,12 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
     private final SnapshotApi cluster;
     private final SnapshotEvents events;
     private final String node;
-    /** When it is full, the oldest item is dropped; the objects are derived from the existing snapshots anyway. */
+    /**
+     * The work queue. When it is full, the oldest item is dropped; the ETCDSnapshotFile objects are derived from the existing snapshots
+     * anyway.
+     */
     private final BlockingQueue<Happening> happenings = new ArrayBlockingQueue<>(64);
-    /** Keyed by storage and prefix. Used only by the worker thread. */
+    /** The object for the latest failed snapshot of each storage and name prefix. Used only by the worker thread. */
     private final Map<String, ObjectNode> failures = new LinkedHashMap<>();
 
     private final List<Happening> untold = new ArrayList<>();
@@ -162,7 +165,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         return true;
     }
 
-    /** The storage and the name prefix, without the time. */
+    /** Returns the snapshot's storage and its name without the timestamp. */
     private static String kind(ObjectNode file) {
         String storage = file.path("metadata")
                 .path("labels")
@@ -196,7 +199,10 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         files.put(file.path("metadata").path("name").asString(""), file);
     }
 
-    /** Objects of an unlisted or different bucket are unchanged, as are the failures of other servers. */
+    /**
+     * Returns the objects of S3 snapshots that this server syncs: those in the bucket that was listed, and this server's failed uploads.
+     * The objects of other buckets and the failures of other servers are not changed.
+     */
     private List<ObjectNode> inBucket(ServerBucket.Result there) throws IOException {
         String place = there.location().map(each -> each.replaceAll("/*$", "/")).orElse("");
         return files(SnapshotObjects.BUCKET).stream()

@@ -51,7 +51,10 @@ final class SnapshotMonitor implements SnapshotObserver {
         return settings.isForS3();
     }
 
-    /** Empty while the tests are disabled, because nothing would replace an old failure. */
+    /**
+     * Returns the result of the last restore test; empty while the tests are disabled, because no new result would replace an old
+     * failure.
+     */
     Optional<RestoreTestResult> restoreTest() {
         return settings.restoreTestInterval().isZero() ? Optional.empty() : history.restoreTest();
     }

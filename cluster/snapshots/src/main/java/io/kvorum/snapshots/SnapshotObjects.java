@@ -49,7 +49,7 @@ public final class SnapshotObjects {
         return object;
     }
 
-    /** As in K3s, the node name of an S3 snapshot is s3. */
+    /** Returns the object for a snapshot in S3. As in K3s, its node name is s3. */
     static ObjectNode of(BucketSnapshot copy) {
         String time = copy.createdAt().truncatedTo(ChronoUnit.SECONDS).toString();
         ObjectNode object = JsonMapper.shared().createObjectNode();
@@ -73,7 +73,7 @@ public final class SnapshotObjects {
         return object;
     }
 
-    /** Omits empty and false fields, as K3s does. */
+    /** Returns the bucket's settings as JSON. Omits empty and false fields, as K3s does. */
     private static ObjectNode place(S3Settings bucket) {
         ObjectNode place = JsonMapper.shared().createObjectNode();
         place.put("endpoint", bucket.connection().endpoint());
@@ -126,7 +126,7 @@ public final class SnapshotObjects {
         return snapshot.createdAt().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** K3s's format: the storage, the name, and a few digits that distinguish equal names. */
+    /** Returns the object name in K3s's format: the storage, the snapshot's name, and a few digits that distinguish equal names. */
     private static String objectName(String storage, String name, String location) {
         var sum = new CRC32();
         sum.update(location.getBytes(StandardCharsets.UTF_8));

@@ -33,7 +33,10 @@ public final class SnapshotService implements AutoCloseable {
     /** The default prefix of on-demand snapshots. */
     public static final String ON_DEMAND = "on-demand";
 
-    /** On-demand snapshots have a retention too, because a script may request one every five minutes. */
+    /**
+     * The minimum retention of on-demand snapshots. They need a retention limit too, because a script may request one every five
+     * minutes.
+     */
     private static final int LEAST_KEPT_ON_DEMAND = 10;
 
     /** The free space that a snapshot must leave on its disk, which often also holds the store. */
@@ -215,7 +218,7 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
-    /** Oldest first. */
+    /** Lists the snapshots, oldest first. */
     public List<SavedSnapshot> list(Optional<Path> directory) {
         return catalogueOf(directory).list();
     }

@@ -68,7 +68,10 @@ public final class Snapshots implements ServerComponent {
         SnapshotHealthMetrics.register(monitor, metrics);
     }
 
-    /** Returns within a fraction of a second, and needs neither the datastore nor S3. It also works before {@link #start}. */
+    /**
+     * Returns the state of this server's snapshots within a fraction of a second, without using the datastore or S3. Also works before
+     * {@link #start}.
+     */
     public SnapshotHealth health() {
         return monitor.health();
     }

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Runs the steps of a real restore in a scratch directory, and reads the result. It only reads the server's own files. Stateless. */
+/** Runs the steps of a real restore in a scratch directory, and reads the result. Never modifies the server's own files. Stateless. */
 final class TrialRestore {
     private TrialRestore() {}
 

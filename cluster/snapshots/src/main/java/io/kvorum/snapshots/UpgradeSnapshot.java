@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The snapshot that a server saves before another release first serves its data. Stateless. */
+/** The snapshot that a server saves when it starts with a different release, before that release serves the data. Stateless. */
 public final class UpgradeSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeSnapshot.class);
     private static final String PREFIX = "pre-upgrade";
@@ -23,7 +23,7 @@ public final class UpgradeSnapshot {
     private UpgradeSnapshot() {}
 
     /**
-     * Logs a failure instead of throwing it, so that a full disk does not prevent startup.
+     * Saves the snapshot. Logs a failure instead of throwing it, so that a full disk does not prevent startup.
      *
      * @param password the server token's password
      */

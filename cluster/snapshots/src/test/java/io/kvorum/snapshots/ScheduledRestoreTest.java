@@ -83,7 +83,7 @@ class ScheduledRestoreTest implements SnapshotObserver {
     }
 
     @Test
-    void damagedSnapshotFails() throws IOException {
+    void restoreTestFailsForADamagedSnapshot() throws IOException {
         SavedSnapshot snapshot = save(false);
         byte[] bytes = Files.readAllBytes(snapshot.file());
         bytes[bytes.length / 2] ^= 1;
@@ -93,14 +93,14 @@ class ScheduledRestoreTest implements SnapshotObserver {
     }
 
     @Test
-    void anotherTokenFails() throws IOException {
+    void restoreTestFailsWithADifferentToken() throws IOException {
         Files.writeString(server.resolve("token"), "rotated\n");
 
         assertFails(save(false), "does not decrypt the snapshot's CAs and keys");
     }
 
     @Test
-    void secretWithAnUnknownKeyFails() {
+    void restoreTestFailsForASecretEncryptedWithAnUnknownKey() {
         objects.put("/registry/secrets/shop/lost", encryptedWith("deleted"));
 
         assertFails(save(false), "do not decrypt /registry/secrets/shop/lost");

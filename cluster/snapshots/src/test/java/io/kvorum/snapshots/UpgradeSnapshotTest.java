@@ -48,7 +48,7 @@ class UpgradeSnapshotTest {
     }
 
     @Test
-    void lastTwoAreKept() throws InterruptedException {
+    void lastTwoUpgradeSnapshotsAreKept() throws InterruptedException {
         savedAfter(true, 100, 1_800_000_001);
         savedAfter(true, 100, 1_800_000_002);
 
@@ -57,7 +57,7 @@ class UpgradeSnapshotTest {
     }
 
     @Test
-    void noneIsSavedWhenSnapshotsAreDisabled() throws InterruptedException {
+    void noUpgradeSnapshotIsSavedWhenSnapshotsAreDisabled() throws InterruptedException {
         assertThat(savedAfter(false, 100, 1_800_000_001)).isEmpty();
     }
 

@@ -38,7 +38,7 @@ public interface DatastoreProbe {
             @Nullable Long sizeBytes,
             @Nullable String problem) {}
 
-    /** A server. {@code isLeader} is what this server knows without asking that one. */
+    /** A server. {@code isLeader} is the local server's view, obtained without querying the server described. */
     record Member(String name, String address, boolean isSelf, boolean isLearner, boolean isLeader) {}
 
     /** The datastore's size and quota, each null if there is none, and one sentence for each alarm that blocks writes. */

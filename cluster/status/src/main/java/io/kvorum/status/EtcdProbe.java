@@ -55,7 +55,7 @@ public final class EtcdProbe implements DatastoreProbe {
                 .toList();
     }
 
-    /** A member that has not started has no name, and no vote yet. */
+    /** Converts an etcd member. A member that has not started has no name, and no vote yet. */
     private Member member(ClusterMember member, boolean isLeader) {
         boolean isSelf = member.id().equals(store.upkeep().self());
         String address = member.peerUrls().stream()

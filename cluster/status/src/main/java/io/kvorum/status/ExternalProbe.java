@@ -57,7 +57,10 @@ public final class ExternalProbe implements DatastoreProbe {
         return new Replica(isLeader, source.store().leaderlessSince().isEmpty(), null, null, null);
     }
 
-    /** The datastore forgets a stopped server, but its Node remains. A server without a kubelet has no Node. */
+    /**
+     * Returns all servers, from both the datastore and the Nodes: the datastore no longer lists a stopped server, whose Node remains,
+     * and a server without a kubelet has no Node.
+     */
     @Override
     public List<Member> members(List<NodeState> nodes) {
         List<Member> members = new ArrayList<>(List.of(new Member(nodeName, address, true, false, isLeader)));

@@ -12,8 +12,8 @@ import javax.net.ssl.SSLContext;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Requests the reports of other servers. Each request has its own TCP connection: the kernel of a busy host accepts it at once, so a short
- * connect timeout tells a host that is powered off from one that is slow. Thread-safe.
+ * Requests the reports of other servers. Each request has its own TCP connection. Even on a busy host, the kernel accepts a connection
+ * at once, so a short connect timeout distinguishes a powered-off host from a slow one. Thread-safe.
  */
 final class PeerClient {
     static final Duration CONNECT_LIMIT = Duration.ofMillis(300);

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class StatusAssessment {
     private static final long MAX_LAG_ENTRIES = 1000;
     private static final int MAX_QUOTA_PERCENT = 80;
-    /** Leaf certificates are renewed 120 days before they expire, so renewal has failed by then. */
+    /**
+     * The remaining validity below which a certificate is a problem. Leaf certificates are renewed 120 days before they expire, so a
+     * shorter validity means that renewal has failed.
+     */
     private static final Duration MIN_VALIDITY = Duration.ofDays(30);
 
     private static final int MAX_NAMES = 5;
@@ -207,7 +210,10 @@ final class StatusAssessment {
                         .formatted(String.join(", ", names), action));
     }
 
-    /** Each server tests its own snapshots, so a failure on one takes precedence over a later success on another. */
+    /**
+     * Returns the restore test to report. Each server tests its own snapshots, so a failure on one server takes precedence over a later
+     * success on another.
+     */
     private Optional<RestoreTest> restoreTest() {
         return reports()
                 .flatMap(report -> Stream.ofNullable(report.snapshots().latest().restoreTest()))

@@ -67,7 +67,10 @@ final class StatusCollector {
                 .status();
     }
 
-    /** Waits for a slow read only if it can still succeed. A member keeps its leader for a moment after it has lost the majority. */
+    /**
+     * Returns the reason why the datastore is unavailable, or null. Waits for a slow read only if the read can still succeed. A member
+     * still reports its leader for a moment after the majority is lost.
+     */
     private @Nullable String outage(BackgroundTask<Optional<String>> read, List<Observation.Server> servers) {
         boolean canSucceed = datastore.replica().isConnected()
                 && (!datastore.isReplicated() || new ServerCount(servers).hasReachableMajority());
@@ -77,7 +80,8 @@ final class StatusCollector {
     }
 
     /**
-     * Compares each replica only with an index that was read before its own, so that writes during the query do not appear as lag.
+     * Queries the servers. Compares each replica's index only with an index that was read earlier, so that writes during the query do
+     * not appear as lag.
      */
     private List<Observation.Server> query(List<Member> members) {
         Long before = datastore.replica().appliedIndex();
@@ -111,7 +115,10 @@ final class StatusCollector {
         return reference == null || applied == null ? null : Math.max(0, reference - applied);
     }
 
-    /** With an external datastore, a server is queried twice if its advertised address is not its Node's address. */
+    /**
+     * Removes duplicate servers. With an external datastore, a server is queried twice if its advertised address is not its Node's
+     * address.
+     */
     private List<Observation.Server> withoutAliases(List<Observation.Server> servers) {
         if (datastore.isReplicated()) {
             return servers;

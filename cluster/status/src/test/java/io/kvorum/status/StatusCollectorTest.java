@@ -76,7 +76,7 @@ final class StatusCollectorTest {
     }
 
     @Test
-    void serverWithoutLeaderDoesNotCountTowardsTolerance() {
+    void serverWithoutALeaderDoesNotCountTowardsFailureTolerance() {
         peers.put(
                 "10.0.0.3", Optional.of(report("c", new Replica(false, false, 5000L, 10L, null), SnapshotState.NONE)));
 
@@ -179,7 +179,7 @@ final class StatusCollectorTest {
     }
 
     @Test
-    void statusAndReportSurviveJson() {
+    void statusAndReportRoundTripThroughJson() {
         tested("b", "10.0.0.2", new RestoreTest(NOW, "new", false, true, "no disk space"));
         peers.remove("10.0.0.3");
         ClusterStatus status = collect();

@@ -51,7 +51,10 @@ public final class ControllerRefManager {
         return mine;
     }
 
-    /** A stale cache must not cause adoption by an owner that is deleted or terminating. */
+    /**
+     * Returns true if the owner still exists and is not terminating. A stale cache must not cause adoption by a deleted or terminating
+     * owner.
+     */
     public boolean isStillWanted(HasMetadata owner) {
         return api.find(owner.getClass(), ObjectKey.of(owner))
                 .filter(live ->

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Deletes objects of one kind when they expire, unless they have changed since. Thread-safe.
+ * Deletes objects of one kind when they expire, unless an object has changed since it was read. Thread-safe.
  *
- * @param end returns an object's expiry time; empty if it has none
+ * @param end returns an object's expiry time; empty if the object does not expire
  */
 public record ExpiredObjectCleaner<T extends HasMetadata>(
         ControllerContext context,

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** A label in a namespace, or with an empty key the whole namespace. Objects and selectors are indexed under terms. */
+/** An index key for objects and selectors: a label in a namespace, or the whole namespace if the label key is empty. */
 record IndexTerm(String namespace, String key, String value) {
 
     static IndexTerm whole(String namespace) {
@@ -24,7 +24,7 @@ record IndexTerm(String namespace, String key, String value) {
         return terms;
     }
 
-    /** Terms of which every selected object has one, taken from the requirement whose terms have the fewest entries. */
+    /** Returns the terms of the selector's requirement with the fewest index entries. Every selected object has one of these terms. */
     static List<IndexTerm> rarest(String namespace, LabelSelector selector, ToIntFunction<IndexTerm> entries) {
         List<List<IndexTerm>> choices = new ArrayList<>();
         OptionalFields.or(selector.getMatchLabels())

@@ -27,7 +27,10 @@ public abstract class KeyedController implements Controller {
     /** Moves the actual state of this key's object towards its desired state. */
     protected abstract Result reconcile(ObjectKey key);
 
-    /** Returns the objects that this reconciliation is going to visit, and delays the next one by their number. See {@link ReconcileThrottle}. */
+    /**
+     * Returns the objects that this reconciliation is going to visit, and delays the next reconciliation in proportion to their number.
+     * See {@link ReconcileThrottle}.
+     */
     protected final <T> List<T> paced(ObjectKey key, List<T> objects) {
         pacing.visited(key, objects.size());
         return objects;

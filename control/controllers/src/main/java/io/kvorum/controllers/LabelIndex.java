@@ -31,7 +31,7 @@ public final class LabelIndex<T extends HasMetadata> {
         return index;
     }
 
-    /** In the order of their names. A missing selector selects nothing. */
+    /** Returns the selected objects, sorted by name. A missing selector selects nothing. */
     public List<T> selectedBy(String namespace, @Nullable LabelSelector selector) {
         if (selector == null) {
             return List.of();

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 public final class Metadata {
     private Metadata() {}
 
-    /** A copy with its own labels and annotations and without managed fields, which the server then keeps. It shares all else. */
+    /**
+     * Returns a copy that has its own labels and annotations and shares all other fields. It omits the managed fields, so the API server
+     * keeps the stored ones.
+     */
     public static ObjectMeta copy(@Nullable ObjectMeta given) {
         ObjectMeta copy = new ObjectMeta();
         if (given == null) {

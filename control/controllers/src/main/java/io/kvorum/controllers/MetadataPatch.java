@@ -13,14 +13,17 @@ public final class MetadataPatch {
     private MetadataPatch() {}
 
     /**
-     * Throws a conflict if the object has changed since it was read, so that the controller retries. Returns false if it no longer
-     * exists.
+     * Replaces one metadata field. Throws a conflict if the object has changed since it was read, so that the controller retries.
+     * Returns false if the object no longer exists.
      */
     public static boolean replace(ObjectApi api, HasMetadata object, String field, Object value) {
         return replace(api, object, Map.of(field, value));
     }
 
-    /** The same for several fields. */
+    /**
+     * Replaces several metadata fields. Throws a conflict if the object has changed since it was read. Returns false if the object no
+     * longer exists.
+     */
     public static boolean replace(ObjectApi api, HasMetadata object, Map<String, Object> fields) {
         Map<String, Object> metadata = new TreeMap<>(fields);
         metadata.put("uid", object.getMetadata().getUid());

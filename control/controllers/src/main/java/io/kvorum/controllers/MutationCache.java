@@ -21,7 +21,7 @@ public final class MutationCache<T extends HasMetadata> {
     }
 
     public Optional<T> find(ObjectKey key) {
-        T own = written.get(key); // before the informer, which has caught up if the copy is gone
+        T own = written.get(key); // read before the informer: if the copy is gone, the informer has caught up
         return informer.find(key).map(seen -> own != null && isNewer(own, seen) ? own : seen);
     }
 

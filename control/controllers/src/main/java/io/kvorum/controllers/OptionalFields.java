@@ -18,7 +18,7 @@ public final class OptionalFields {
         return value == null ? absent : value;
     }
 
-    /** Null for zero, for a count that the API omits when it is zero. */
+    /** Returns the count, or null if it is zero, for fields that the API omits when they are zero. */
     public static @Nullable Integer omitZero(long count) {
         return count == 0 ? null : (Integer) (int) count;
     }
@@ -44,7 +44,7 @@ public final class OptionalFields {
         return at.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** Returns the earliest time if absent. */
+    /** Parses a timestamp; returns the earliest possible time if the text is absent. */
     public static Instant time(@Nullable String text) {
         return text == null || text.isEmpty() ? Instant.EPOCH : Instant.parse(text);
     }

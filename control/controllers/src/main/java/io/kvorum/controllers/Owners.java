@@ -18,7 +18,7 @@ public final class Owners {
         return Optional.empty();
     }
 
-    /** False for null. */
+    /** Returns true if the object's controller is of this kind; false if the object is null. */
     public static boolean isControlledByKind(@Nullable HasMetadata object, String kind) {
         return object != null
                 && controllerOf(object)

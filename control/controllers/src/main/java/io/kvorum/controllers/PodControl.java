@@ -33,7 +33,7 @@ public record PodControl(ControllerContext context, Expectations expectations) {
         }
     }
 
-    /** Throws if the server rejects the deletion. */
+    /** Deletes a pod. Throws if the API server rejects the deletion. */
     public void delete(HasMetadata owner, Pod pod) {
         try {
             if (expectations.delete(ObjectKey.of(owner), pod, context.api())) {

@@ -38,7 +38,7 @@ public final class PodIndexes {
         return keys.size() < 2 ? keys : keys.stream().distinct().toList();
     }
 
-    /** In the order of their names. A missing selector selects nothing. */
+    /** Returns the selected pods, sorted by name. A missing selector selects nothing. */
     public List<Pod> selectedBy(String namespace, @Nullable LabelSelector selector) {
         return labels.selectedBy(namespace, selector);
     }

@@ -23,7 +23,10 @@ public final class PodTemplates {
 
     private PodTemplates() {}
 
-    /** A pod to create, controlled by the owner and named by the server. It shares the template's spec: copy that to change it. */
+    /**
+     * Returns a pod to create, which the owner controls and the API server names. The pod shares the template's spec, so copy the spec
+     * before changing it.
+     */
     public static Pod pod(HasMetadata owner, PodTemplateSpec template) {
         ObjectMeta given = template.getMetadata() == null ? new ObjectMeta() : template.getMetadata();
         ObjectMeta metadata = new ObjectMeta();
@@ -39,7 +42,10 @@ public final class PodTemplates {
         return pod;
     }
 
-    /** The server shortens the prefix when it generates a name, but the prefix must be a valid name itself. */
+    /**
+     * Returns the prefix for generated pod names. The API server shortens the prefix when it generates a name, but the prefix must be a
+     * valid name itself.
+     */
     private static String prefix(String ownerName) {
         return ownerName.length() < NAME_CHARS ? ownerName + "-" : ownerName;
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Spaces out the reconciliations of a key in proportion to the number of objects that each one visits. The events of an owner with
- * thousands of pods are then handled together, and take no larger share of a CPU than those of a small one. Thread-safe.
+ * Delays the reconciliations of a key in proportion to the number of objects that each one visits. The events of an owner with thousands
+ * of pods are then handled together, and use no more CPU than the events of an owner with few pods. Thread-safe.
  */
 public final class ReconcileThrottle {
     private static final Duration PER_OBJECT = Duration.ofNanos(50_000);
@@ -18,7 +18,7 @@ public final class ReconcileThrottle {
 
     private final LongSupplier nanoTime;
 
-    /** An entry is removed by the key's next reconciliation, at the latest by the one for the object's deletion. */
+    /** The end of each key's pause. The key's next reconciliation removes the entry, at the latest when the object is deleted. */
     private final Map<ObjectKey, Long> pauseEndNanos = new ConcurrentHashMap<>();
 
     ReconcileThrottle(LongSupplier nanoTime) {
@@ -34,7 +34,7 @@ public final class ReconcileThrottle {
         pauseEndNanos.put(key, nanoTime.getAsLong() + pause(objects).toNanos());
     }
 
-    /** Runs the reconciler, or during a pause requeues the key for its end. */
+    /** Runs the reconciler. During a pause, requeues the key for the end of the pause instead. */
     Result reconcile(ObjectKey key, Reconciler reconciler) {
         Long end = pauseEndNanos.get(key);
         if (end != null) {

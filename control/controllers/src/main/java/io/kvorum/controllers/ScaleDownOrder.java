@@ -17,7 +17,7 @@ public final class ScaleDownOrder {
 
     private ScaleDownOrder() {}
 
-    /** Sorts the pods in deletion order; {@code related} are the pods that count towards the crowding of a node. */
+    /** Sorts the pods in deletion order; {@code related} are the pods that are counted to find the nodes with the most replicas. */
     public static List<Pod> leastWantedFirst(List<Pod> pods, List<Pod> related) {
         Map<String, Integer> crowd = countByNode(related);
         Map<String, Integer> readyCrowd =

@@ -9,8 +9,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * Runs API requests concurrently in batches of 1, 2, 4 and so on. The store commits a batch together, and a rejection that applies to
- * all requests, such as an exceeded quota, costs few of them.
+ * Runs API requests concurrently in batches of 1, 2, 4 and so on. The store commits a batch together. If all requests would be rejected,
+ * for example because a quota is exceeded, only a few are sent.
  */
 final class SlowStart {
     /** More requests in flight add no throughput, and take CPU time from the watches that have to keep up with them. */

@@ -104,7 +104,10 @@ public final class TemplateHistory {
                 : ((DaemonSet) owner).getSpec().getSelector();
     }
 
-    /** A patch, because the data is immutable and the model classes do not write it back exactly. */
+    /**
+     * Sets the revision's number with a patch, because the revision's data is immutable and the model classes do not write it back
+     * exactly.
+     */
     private ControllerRevision renumbered(ControllerRevision revision, long number) {
         api.mergePatch(ControllerRevision.class, ObjectKey.of(revision), "{\"revision\":%d}".formatted(number));
         return new ControllerRevisionBuilder(revision).withRevision(number).build();
@@ -140,7 +143,7 @@ public final class TemplateHistory {
                 .flatMap(TemplateHistory::template);
     }
 
-    /** Empty if the data, which anyone may have written, holds no template. */
+    /** Returns the revision's pod template; empty if the revision's data, which any client may have written, holds no template. */
     private static Optional<PodTemplateSpec> template(ControllerRevision revision) {
         if (!(Json.of(revision).at("/data/spec/template") instanceof ObjectNode tree)) {
             return Optional.empty();

@@ -61,7 +61,7 @@ class LabelIndexesTest {
     }
 
     @Test
-    void labelThatAllShareDoesNotCauseAScan() {
+    void labelSharedByAllObjectsDoesNotCauseAFullScan() {
         for (int number = 0; number < 1000; number++) {
             ObjectKey key = new ObjectKey("default", "o" + number);
             Pod pod = pod(key, shared(number));

@@ -75,7 +75,7 @@ class NodeTest {
     }
 
     @Test
-    void aNewRangeDoesNotOverlapOneOfAnotherSize() {
+    void newPodCidrDoesNotOverlapAnExistingCidrOfAnotherSize() {
         api.create(new NodeBuilder()
                 .withNewMetadata()
                 .withName("large")

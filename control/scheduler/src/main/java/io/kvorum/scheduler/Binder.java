@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds pods concurrently, with a bound on the requests in flight. A pod that waits for its volumes does not count against that
- * bound; such threads are bounded by the number of pending pods. Thread-safe.
+ * Binds pods concurrently, with a limit on the requests in flight. A pod that waits for its volumes does not count against that limit;
+ * the number of waiting threads is bounded by the number of pending pods. Thread-safe.
  */
 final class Binder implements AutoCloseable {
     /** Enough concurrent writes for the store to commit them in batches. */
@@ -33,7 +33,7 @@ final class Binder implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Binder.class);
     private static final Duration SLOT_TIMEOUT = Duration.ofMinutes(1);
-    /** Bad request, forbidden, invalid: an immediate retry would get the same response. */
+    /** The HTTP statuses for which an immediate retry would get the same response: bad request, forbidden and invalid. */
     private static final List<Integer> REJECTIONS = List.of(400, 403, 422);
 
     /** A decision to write, with the pod's PersistentVolumeClaims and the devices allocated for it. */

@@ -66,7 +66,7 @@ final class ClaimBinding {
         }
     }
 
-    /** Sets the selected node on the unbound claims, and returns the resourceVersion that each has since then. */
+    /** Sets the selected node on the unbound claims, and returns each claim's resulting resourceVersion. */
     Map<ObjectKey, Long> select(List<ObjectKey> keys, String node) {
         Map<ObjectKey, Long> selected = new LinkedHashMap<>();
         for (ObjectKey key : keys) {
@@ -106,7 +106,7 @@ final class ClaimBinding {
         });
     }
 
-    /** @throws Unbound if another pod with the same claim was faster and the volume is on another node */
+    /** @throws Unbound if the volume is on another node, because another pod with the same claim was scheduled first */
     void rejectIfUnreachable(List<ObjectKey> keys, String node) {
         Optional<Node> there = nodes.find(ObjectKey.ofCluster(node));
         for (ObjectKey key : keys) {
@@ -118,7 +118,7 @@ final class ClaimBinding {
         }
     }
 
-    /** The informer may not have a new volume yet. */
+    /** Returns the claim's volume, which the informer may not have yet if the volume is new. */
     private Optional<PersistentVolume> volumeOf(PersistentVolumeClaim claim) {
         ObjectKey key = ObjectKey.ofCluster(claim.getSpec().getVolumeName());
         return volumes.find(key)

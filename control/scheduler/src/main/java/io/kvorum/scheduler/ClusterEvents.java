@@ -58,7 +58,10 @@ final class ClusterEvents implements ClusterState.Observer {
         return state;
     }
 
-    /** Other threads change the devices, and all steps of one attempt must see the same ones. */
+    /**
+     * Captures the current state of the devices, because other threads change it and all steps of one scheduling attempt must see the
+     * same state.
+     */
     void beginAttempt() {
         devicesView = null;
     }
@@ -70,7 +73,7 @@ final class ClusterEvents implements ClusterState.Observer {
         return devicesView;
     }
 
-    /** Call it before the informers start. */
+    /** Registers the informer listeners. Must be called before the informers start. */
     void listen(Informers informers, DefaultSpread spread) {
         informers.of(Pod.class).onChange(this::postPod);
         listen(informers, Service.class, spread::putService);
@@ -150,7 +153,10 @@ final class ClusterEvents implements ClusterState.Observer {
         });
     }
 
-    /** After a new list, an update can replace a pod with another one of the same name. */
+    /**
+     * Posts a pod change to the inbox. After the informer lists the pods again, an update can replace a pod with another pod of the same
+     * name.
+     */
     private void postPod(@Nullable Pod before, @Nullable Pod after) {
         if (before != null
                 && (after == null
@@ -187,7 +193,7 @@ final class ClusterEvents implements ClusterState.Observer {
         }
     }
 
-    /** Pod affinity terms and admin access to devices depend on the labels of namespaces. */
+    /** Applies a namespace change, because pod affinity terms and admin access to devices depend on the labels of namespaces. */
     private void putNamespace(ObjectKey key, @Nullable Namespace namespace) {
         Map<String, String> labels =
                 namespace == null ? null : namespace.getMetadata().getLabels();

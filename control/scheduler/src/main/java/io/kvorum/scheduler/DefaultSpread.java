@@ -24,8 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constraints of pods that declare none: replicas of one Service or one controller go to different nodes and zones where
- * they can. Create it before the informers start. Not thread-safe.
+ * The default topology spread constraints, for pods that declare none: replicas of one Service or one controller are spread over nodes
+ * and zones where possible. Create it before the informers start. Not thread-safe.
  */
 final class DefaultSpread {
     private final SelectorIndex<Service> bySelector = new SelectorIndex<>();

@@ -93,8 +93,8 @@ final class DevicesState {
     }
 
     /**
-     * Hides from scheduling the claims whose devices only this pod holds, so that it is not bound with them during deallocation. Lasts
-     * until {@link #written} or {@link #settle}.
+     * Hides from scheduling the claims whose devices only this pod holds, so that the pod is not bound with these devices during
+     * deallocation. The claims stay hidden until {@link #written} or {@link #settle} is called.
      */
     synchronized List<ObjectKey> withhold(Pod pod) {
         view = null;

@@ -43,7 +43,10 @@ final class FailureReporter implements AutoCloseable {
             return new Report(pod, "Unschedulable", message, nominatedNode, victims);
         }
 
-        /** A node was found, but the binding failed. Autoscalers add no node for this reason. */
+        /**
+         * Returns the report for a pod whose binding failed although a node was found. Autoscalers do not add a node in response to such
+         * a report.
+         */
         static Report error(Pod pod, String message) {
             return new Report(pod, "SchedulerError", message, Optional.empty(), List.of());
         }
@@ -69,7 +72,7 @@ final class FailureReporter implements AutoCloseable {
         this.onFailure = onFailure;
     }
 
-    /** A preemption is written before the other reports. */
+    /** Queues a report. Reports with a preemption are written before the others. */
     synchronized void report(Report report) {
         if (report.victims.isEmpty()) {
             waiting.put(report.pod.getMetadata().getUid(), report);

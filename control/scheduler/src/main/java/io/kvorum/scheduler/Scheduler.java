@@ -36,7 +36,10 @@ public final class Scheduler implements AutoCloseable {
     private static final Duration FIRST_LISTS = Duration.ofSeconds(60);
     /** The longest time for which events stay in the inbox. */
     private static final Duration POLL = Duration.ofSeconds(1);
-    /** Virtual threads are not preempted, so a long series of attempts must yield its carrier. */
+    /**
+     * The number of scheduling attempts between yields. Virtual threads are not preempted, so the scheduling thread must yield its
+     * carrier thread during a long series of attempts.
+     */
     private static final int ATTEMPTS_PER_YIELD = 32;
 
     private record FailedBinding(String uid) {}
@@ -128,7 +131,10 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    /** Takes the binding slot first, so that the decision is made on the latest state and for the most important pod. */
+    /**
+     * Applies the waiting changes and tries to schedule one pod. Reserves a binding slot first, so that the decision uses the latest
+     * state and the most important pod.
+     */
     @SuppressWarnings("ThreadPriorityCheck")
     private void step() throws InterruptedException {
         boolean hasSlot = binder.reserve(POLL);
@@ -160,7 +166,7 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    /** Returns true if the pod is being bound. */
+    /** Tries to schedule the pod; returns true if its binding has started. */
     private boolean attempt(PodInfo pod) {
         changes.beginAttempt();
         SchedulingAttempt attempt = queue.beginAttempt(pod.uid(), System.nanoTime());
@@ -251,7 +257,9 @@ public final class Scheduler implements AutoCloseable {
         deallocators.execute(() -> {
             try {
                 deviceBinding.release(pod, withheld);
-            } catch (RuntimeException e) { // top-level handler of the thread: the pod is retried, and then its claims
+            } catch (
+                    RuntimeException e) { // top-level handler of the thread: the pod is retried, which also retries the
+                // deallocation
                 LOG.atDebug().addKeyValue("pod", ObjectKey.of(pod)).setCause(e).log("failed to deallocate devices");
             }
             changes.devicesChanged(); // other pods may have waited for these claims

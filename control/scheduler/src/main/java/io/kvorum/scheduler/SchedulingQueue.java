@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The pending pods. Ready ones are ordered by priority and age. An unschedulable pod is parked until an event that can help it, but
- * at least for its back-off and at most for five minutes. An event costs time only for the pods that it wakes. Bounded by the
- * number of pending pods. Not thread-safe.
+ * The queue of pending pods. Pods that are ready for scheduling are ordered by priority and age. An unschedulable pod is parked until an
+ * event occurs that can make it schedulable, but at least for its back-off and at most for five minutes. The time to process an event
+ * depends only on the pods that the event wakes. Bounded by the number of pending pods. Not thread-safe.
  */
 final class SchedulingQueue {
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
@@ -32,7 +32,7 @@ final class SchedulingQueue {
     /** The back-off has reached its maximum by this attempt. */
     private static final int LATE_ATTEMPT = 10;
 
-    /** The kinds of events that parked pods wait for. A claim is identified by its {@link ObjectKey} instead. */
+    /** The kinds of events that parked pods wait for. The change of a claim is identified by the claim's {@link ObjectKey} instead. */
     enum Event {
         NODE_CHANGED,
         POD_REMOVED,
@@ -46,7 +46,7 @@ final class SchedulingQueue {
         private final long order;
         private final int priority;
         private PodInfo pod;
-        /** Determines the back-off. */
+        /** The number of failed attempts, which determines the back-off. */
         private int attempts;
 
         private int attemptsBegun;
@@ -63,7 +63,7 @@ final class SchedulingQueue {
         }
     }
 
-    /** A selector of a parked pod. A new pod cannot help one that only has to avoid it. */
+    /** A pod selector of a parked pod. A newly placed pod that matches an anti-affinity selector cannot make the parked pod schedulable. */
     private record Watch(Entry entry, PodSelector selector, boolean isAntiAffinity) {}
 
     private final Map<String, Entry> entries = new HashMap<>();
@@ -91,7 +91,7 @@ final class SchedulingQueue {
         return new PendingPods(ready.size(), delayed.size() - parkedCount, parkedCount, gated.size());
     }
 
-    /** PendingPods a pod as gated until it is put or removed. */
+    /** Counts a pod as gated until it is added to the queue or removed. */
     void putGated(String uid) {
         gated.add(uid);
     }
@@ -120,7 +120,7 @@ final class SchedulingQueue {
         delayed.add(entry);
     }
 
-    /** PendingPods an attempt for a pod that {@link #next} returned. */
+    /** Counts and returns a new scheduling attempt for a pod that {@link #next} returned. */
     SchedulingAttempt beginAttempt(String uid, long nowNanos) {
         Entry entry = Objects.requireNonNull(entries.get(uid));
         return new SchedulingAttempt(++entry.attemptsBegun, entry.queuedNanos, nowNanos);
@@ -156,7 +156,7 @@ final class SchedulingQueue {
         return delayed.isEmpty() ? limitNanos : Math.min(limitNanos, delayed.first().dueNanos - nowNanos);
     }
 
-    /** @param isBlocked true if a claim keeps the pod from all nodes, so that other pods do not matter */
+    /** @param isBlocked true if a claim excludes all nodes for the pod, so that changes to other pods cannot make it schedulable */
     void park(PodInfo pod, boolean isBlocked, long nowNanos) {
         Entry entry = entries.get(pod.uid());
         if (entry == null) {
@@ -196,7 +196,7 @@ final class SchedulingQueue {
         }
     }
 
-    /** Wakes the pods whose required terms or constraints selected a pod before it changed. */
+    /** Wakes the pods whose required terms or constraints select the previous version of a changed pod. */
     void wakeAffectedBy(PodInfo before, Map<String, String> namespaceLabels) {
         for (Watch watch : byPodSelector.matching(before, namespaceLabels)) {
             wake(watch.entry);

@@ -31,7 +31,7 @@ class LargeClusterTest {
     private int podReads;
 
     @Test
-    void theSampleShrinksFromHalfOfTheNodesToFivePercent() {
+    void nodeSampleShrinksFromHalfToFivePercentAsTheClusterGrows() {
         assertThat(Stream.of(0, 99, 100, 200, 1000, 5000, 10_000).map(NodeChooser::sampleSize))
                 .containsExactly(0, 99, 100, 100, 420, 500, 500);
     }
@@ -60,7 +60,7 @@ class LargeClusterTest {
     }
 
     @Test
-    void theMessageCountsAllNodes() {
+    void unschedulableMessageCountsAllNodes() {
         addNodes(300);
         choose(Sample.pod("first", "1"));
 

@@ -187,7 +187,7 @@ class PlacementTest {
     }
 
     @Test
-    void firstVictimUsesUpTheBudget() {
+    void firstPreemptedPodConsumesTheDisruptionBudget() {
         Map<String, String> till = Map.of("app", "till");
         ClusterState cluster = cluster(
                 view(node("a", "2", "8Gi"), labelled("till-1", till), labelled("till-2", till)),

@@ -88,7 +88,7 @@ class SchedulingQueueTest {
     }
 
     @Test
-    void aStatusUpdateThatFiltersDoNotReadWakesNoPod() {
+    void statusUpdateThatIsIrrelevantToFiltersRequeuesNoPod() {
         state.put(Sample.node("a", "4", "8Gi"));
         state.assume(PodInfo.of(Sample.pod("db", "1")), "a");
         park(near("db"));
@@ -103,7 +103,7 @@ class SchedulingQueueTest {
     }
 
     @Test
-    void aLabelChangeWakesOnlyThePodsThatSelectEitherVersion() {
+    void labelChangeRequeuesOnlyPodsThatSelectTheOldOrNewLabels() {
         Pod far = near("db");
         far.getMetadata().setName("far-from-db");
         far.getSpec()
@@ -141,7 +141,7 @@ class SchedulingQueueTest {
     }
 
     @Test
-    void aParkedPodIsRetriedAfterFiveMinutesWithoutAnEvent() {
+    void unschedulablePodIsRetriedAfterFiveMinutesWithoutAnEvent() {
         park(Sample.pod("large", "100"));
 
         assertThat(takeAll(Duration.ofMinutes(5).toNanos() - 1)).isEmpty();

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /** Blocking CRI client over a Unix socket, with a deadline for each call. Every failure is a {@link CriException}. Thread-safe. */
 public final class CriClient implements AutoCloseable {
     private static final Duration QUICK = Duration.ofSeconds(10);
-    /** Creating or removing a sandbox runs CNI plugins, which can be slow on a busy host. */
+    /** The deadline of slow calls. Creating or removing a sandbox runs CNI plugins, which can be slow on a busy host. */
     private static final Duration SLOW = Duration.ofMinutes(4);
 
     private final Runnable closing;
@@ -126,7 +126,9 @@ public final class CriClient implements AutoCloseable {
         return podSandboxStatus(id, false).map(PodSandboxStatusResponse::getStatus);
     }
 
-    /** Empty if the sandbox does not exist. With {@code verbose}, includes the runtime's debug information. */
+    /**
+     * Returns the sandbox's status; empty if the sandbox does not exist. With {@code verbose}, includes the runtime's debug information.
+     */
     public Optional<PodSandboxStatusResponse> podSandboxStatus(String id, boolean verbose) {
         return unlessMissing(() -> call(
                 "PodSandboxStatus",
@@ -214,7 +216,10 @@ public final class CriClient implements AutoCloseable {
         return containerStatus(id, false).map(ContainerStatusResponse::getStatus);
     }
 
-    /** Empty if the container does not exist. With {@code verbose}, includes the runtime's debug information. */
+    /**
+     * Returns the container's status; empty if the container does not exist. With {@code verbose}, includes the runtime's debug
+     * information.
+     */
     public Optional<ContainerStatusResponse> containerStatus(String id, boolean verbose) {
         return unlessMissing(() -> call(
                 "ContainerStatus",
@@ -321,7 +326,10 @@ public final class CriClient implements AutoCloseable {
         return imageStatus(reference, false).map(ImageStatusResponse::getImage);
     }
 
-    /** Empty if the image is not on this node. With {@code verbose}, includes the runtime's debug information. */
+    /**
+     * Returns the image's status; empty if the image is not on this node. With {@code verbose}, includes the runtime's debug
+     * information.
+     */
     public Optional<ImageStatusResponse> imageStatus(String reference, boolean verbose) {
         ImageStatusResponse response = call(
                 "ImageStatus",

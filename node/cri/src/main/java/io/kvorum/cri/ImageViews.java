@@ -68,7 +68,7 @@ public final class ImageViews {
         }
     }
 
-    /** Succeeds if the view does not exist. */
+    /** Removes the view. Succeeds if the view does not exist. */
     public void remove(String snapshotter, String key) {
         try {
             snapshots.call("Remove", request(snapshotter, key));

@@ -101,7 +101,7 @@ import org.slf4j.LoggerFactory;
 public final class Kubelet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
     private static final Pattern SUBNET = Pattern.compile("\"subnet\": *\"([^\"]+)\"");
-    /** Allows for the VXLAN header on links with an MTU of 1500. */
+    /** The usual MTU of the pod network, which allows for the VXLAN header on links with an MTU of 1500. */
     private static final int USUAL_MTU_BYTES = 1450;
 
     /** Attaching a volume or starting a driver takes seconds. After this time the pod reports what it is waiting for. */
@@ -430,7 +430,7 @@ public final class Kubelet implements AutoCloseable {
         serveProxyMetrics(proxyMeters);
     }
 
-    /** Leaves the port free for another proxy if the built-in one is disabled. */
+    /** Serves the metrics of the built-in service proxy. If that proxy is disabled, leaves the port free for another proxy. */
     private void serveProxyMetrics(ProxyMeters proxyMeters) {
         Optional<InetSocketAddress> address = config.monitoring().proxyAddress();
         if (address.isPresent() && config.network().leadsServices() && closing.getCount() > 0) {
@@ -440,7 +440,10 @@ public final class Kubelet implements AutoCloseable {
         }
     }
 
-    /** If false, the administrator installs a CNI plugin, and containerd uses other directories. */
+    /**
+     * Returns true if the node uses the built-in pod network. Otherwise the administrator installs a CNI plugin, and containerd uses
+     * other directories.
+     */
     private boolean hasOwnNetwork() {
         return config.network().overlay().isPresent();
     }
@@ -533,7 +536,7 @@ public final class Kubelet implements AutoCloseable {
         health.start();
     }
 
-    /** Returns false if closed first. */
+    /** Waits for the informers' initial lists; returns false if the kubelet is closed first. */
     private boolean awaitFirstLists(Informers informers) throws InterruptedException {
         while (!informers.start(INFORMER_DEADLINE)) {
             LOG.atWarn().log("failed to list services and pods, retrying");

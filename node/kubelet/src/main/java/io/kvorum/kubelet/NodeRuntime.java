@@ -184,7 +184,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Delayed, because startup needs the disk bandwidth. */
+    /** Syncs the images to disk after a delay, because startup needs the disk bandwidth. */
     private void keepImagesOnDisk() {
         try {
             while (!closing.await(SYNC_LOOK.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports each object whose rules exceed a budget once, until it fits again. Used by one thread. */
+/**
+ * Reports each object whose rules exceed a budget. An object is reported only once, until its rules are within the budget again. Used by
+ * one thread.
+ */
 public final class BudgetWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(BudgetWarnings.class);
     private static final int MAX_REPORTED = 20;

@@ -51,7 +51,7 @@ public record Command(List<String> words, String input, Duration deadline) {
         }
     }
 
-    /** Also kills its descendants, which would keep running and hold its output open. */
+    /** Kills the process and its descendants, which would otherwise keep running and hold its output open. */
     private static void kill(Process process) {
         List<ProcessHandle> started = process.descendants().toList();
         process.destroyForcibly();
@@ -63,7 +63,7 @@ public record Command(List<String> words, String input, Duration deadline) {
         return outputOf(run());
     }
 
-    /** @throws CommandFailed with the program's error output, if that outcome of this command is a failure */
+    /** @throws CommandFailed with the program's error output, if {@code outcome} is a failure */
     public String outputOf(Outcome outcome) {
         if (!outcome.succeeded()) {
             String said = outcome.errors().isBlank() ? outcome.output() : outcome.errors();

@@ -49,7 +49,10 @@ final class HostFirewall {
         }
     }
 
-    /** The host's firewall may use either the nft or the legacy backend, and the plain iptables command covers only one. */
+    /**
+     * Returns true if the host has legacy iptables tables. The host's firewall may use either the nft or the legacy backend, and the
+     * plain iptables command covers only one of them.
+     */
     private static boolean hasLegacyTables() {
         try {
             return Files.exists(LEGACY_TABLES)

@@ -63,7 +63,7 @@ public final class KernelSettings {
     private final Path directory;
     private final Consumer<String> loadModule;
     private final List<Setting> settings;
-    /** Each is attempted and logged once. */
+    /** The settings that could not be applied. Each is attempted and logged once. */
     private final Set<Setting> missed = new HashSet<>();
 
     private KernelSettings(List<Setting> settings, Path directory, Consumer<String> loadModule) {
@@ -92,7 +92,10 @@ public final class KernelSettings {
                 "new connections fail when many are open, and the node may appear unreachable");
     }
 
-    /** The setting that routes loopback connections to pods. Other hosts could send packets to those addresses too, so drop them first. */
+    /**
+     * The setting that routes loopback connections to pods. It would also let other hosts send packets to loopback addresses, so load
+     * the rules that drop such packets first.
+     */
     public static KernelSettings loopback() {
         return new KernelSettings(LOOPBACK, SETTINGS, KernelSettings::load);
     }

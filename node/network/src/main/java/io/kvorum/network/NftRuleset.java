@@ -56,7 +56,7 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
         return isEmpty() ? removal : removal + "add table ip " + table + "\n" + steps(none(table));
     }
 
-    /** Changes only what differs; empty if both are equal. */
+    /** Returns a script that changes only what differs from the previous ruleset; empty if the two rulesets are equal. */
     public String changeFrom(NftRuleset before) {
         if (equals(before)) {
             return "";

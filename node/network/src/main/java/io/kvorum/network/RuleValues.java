@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Parses values from API objects for nftables rules and command lines. Only the canonical form that it returns may be written there. */
+/**
+ * Parses values from API objects for nftables rules and command lines. Rules and command lines may contain only the canonical forms that
+ * this class returns.
+ */
 public final class RuleValues {
     private static final Set<String> PROTOCOLS = Set.of("tcp", "udp", "sctp");
 

@@ -44,7 +44,7 @@ public final class KeyScan implements Iterable<KeyValue> {
                 KeyPage next = store.page(new KeyRange(start, range.end()), at, new KeyPage.Limit(items, PAGE_BYTES));
                 page = next.items().iterator();
                 start = next.hasMore() ? next.items().getLast().key().bytes().concat(Bytes.wrap(new byte[1])) : null;
-                // A store that cannot limit bytes gets a count that fits the sizes seen so far.
+                // For a store that cannot limit a page by bytes, derive the key limit from the sizes seen so far.
                 long bytes = next.items().stream()
                         .mapToLong(item -> item.value().length())
                         .sum();

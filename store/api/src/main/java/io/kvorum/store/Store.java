@@ -20,7 +20,8 @@ public interface Store extends AutoCloseable {
 
     /**
      * Reads the first keys of a range at a revision, from this replica if it has reached that revision. {@link KeyScan} reads a whole
-     * range this way. The default suits a store that can only limit the number of keys and rejects a response that is too large.
+     * range this way. The default implementation suits a store that can only limit the number of keys and that rejects a response that
+     * is too large.
      */
     default KeyPage page(KeyRange range, Revision at, KeyPage.Limit limit) {
         Consistency consistency = Consistency.SERIALIZABLE;
@@ -56,7 +57,10 @@ public interface Store extends AutoCloseable {
     /** Runs a transaction that succeeds only in the fence's term. */
     Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence);
 
-    /** Compacts the history before the revision. Reads and watches of it then fail with {@link StoreException.Compacted}. */
+    /**
+     * Compacts the history before the revision. Reads and watches of the compacted history then fail with {@link
+     * StoreException.Compacted}.
+     */
     void compact(Revision revision);
 
     /** @throws StoreException.Compacted immediately if the start revision is compacted */
@@ -68,7 +72,7 @@ public interface Store extends AutoCloseable {
     /**
      * Like {@link #readBarrier()}, but after {@code timeout} it keeps waiting only while this replica has a leader.
      *
-     * @throws StoreException.NoQuorum also if that time has passed and there is no leader
+     * @throws StoreException.NoQuorum also if the timeout has passed and there is no leader
      */
     Revision readBarrier(Duration timeout);
 

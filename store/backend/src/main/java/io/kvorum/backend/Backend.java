@@ -169,8 +169,9 @@ public final class Backend implements AutoCloseable {
     }
 
     /**
-     * A retry tells a short write from a disk failure. It is safe: a failed transaction is aborted, and the next one writes
-     * all of its pages again. After a failed write of the meta page, LMDB rejects every transaction.
+     * Writes a batch and retries after an I/O error, to distinguish a short write from a disk failure. A retry is safe: a failed
+     * transaction is aborted, and the next one writes all of its pages again. After a failed write of the meta page, LMDB rejects every
+     * transaction.
      */
     private void writeWithRetries(WriteBatch batch) {
         for (int attempt = 1; ; attempt++) {
@@ -185,7 +186,10 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Must not block between begin and commit: LMDB's lock belongs to the carrier thread. */
+    /**
+     * Writes a batch in one transaction. This method must not block between begin and commit, because LMDB's lock belongs to the carrier
+     * thread.
+     */
     private void write(WriteBatch batch) {
         writer.lock();
         try (Arena scratch = Arena.ofConfined()) {
@@ -240,7 +244,10 @@ public final class Backend implements AutoCloseable {
         environment.fill(table, Lmdb.content(key), Lmdb.content(data), value);
     }
 
-    /** Most keys are increasing revisions. Appending them skips the search and fills pages completely. */
+    /**
+     * Stores a key, by appending it if possible. Most keys are increasing revisions, and appending them skips the search and fills pages
+     * completely.
+     */
     private int put(MemorySegment txn, int table, MemorySegment key, MemorySegment data) {
         int code = environment.lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE | Lmdb.PUT_APPEND);
         return code == Lmdb.KEY_EXISTS ? environment.lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE) : code;

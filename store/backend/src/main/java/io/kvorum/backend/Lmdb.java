@@ -303,7 +303,7 @@ class Lmdb {
         return val.get(ADDRESS, VAL_DATA).reinterpret(val.get(JAVA_LONG, VAL_SIZE));
     }
 
-    /** C functions do not throw, so the cause is an incorrect binding or a JVM error. */
+    /** Converts a failure of a native call. C functions do not throw, so the cause is an incorrect binding or a JVM error. */
     private static RuntimeException broken(Throwable thrown) {
         if (thrown instanceof Error error) {
             throw error;

@@ -60,7 +60,10 @@ final class ViewSlot {
         return environment.value(table, key, data);
     }
 
-    /** A scan of a whole table also detects entries that are missing or out of order. */
+    /**
+     * Visits the entries of a table in order, starting at {@code from}. A scan of a whole table also detects entries that are missing or
+     * out of order.
+     */
     void scan(int table, Bytes from, ReadView.Visitor visitor) {
         MemorySegment cursor = open(table);
         try {

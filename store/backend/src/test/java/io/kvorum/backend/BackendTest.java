@@ -39,7 +39,7 @@ class BackendTest {
     }
 
     @Test
-    void aViewDoesNotSeeWhatIsCommittedAfterItWasOpened() {
+    void readTransactionDoesNotSeeLaterCommits() {
         try (Backend backend = open(8)) {
             commit(backend, 1, "a", "1");
             try (ReadView view = backend.view(SOON)) {
@@ -81,7 +81,7 @@ class BackendTest {
     }
 
     @Test
-    void viewsAreUsableOnManyVirtualThreadsAndBounded() throws Exception {
+    void readTransactionsWorkOnManyVirtualThreadsAndAreLimitedInNumber() throws Exception {
         try (Backend backend = open(4);
                 ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
             commit(backend, 1, "a", "1");
@@ -96,7 +96,7 @@ class BackendTest {
     }
 
     @Test
-    void viewAboveTheLimitIsRejectedAfterTheTimeout() {
+    void readTransactionAboveTheLimitIsRejectedAfterTheTimeout() {
         try (Backend backend = open(1);
                 ReadView only = backend.view(SOON)) {
             assertThatThrownBy(() -> backend.view(Duration.ofMillis(10)))
@@ -106,7 +106,7 @@ class BackendTest {
     }
 
     @Test
-    void aViewMayMoveBetweenThreads() throws Exception {
+    void readTransactionMayMoveBetweenThreads() throws Exception {
         try (Backend backend = open(2);
                 ExecutorService other = Executors.newSingleThreadExecutor()) {
             commit(backend, 1, "a", "1");
@@ -118,7 +118,7 @@ class BackendTest {
     }
 
     @Test
-    void fullMapChangesNothingAndReportsTheRemedy() {
+    void writeToAFullMemoryMapChangesNothingAndReportsTheRemedy() {
         try (Backend backend = Backend.open(config(directory.resolve("db"), 1 << 20, 2))) {
             commit(backend, 1, "a", "1");
 
@@ -204,7 +204,7 @@ class BackendTest {
     }
 
     @Test
-    void closedBackendThrowsClosed() {
+    void closedBackendThrowsAClosedException() {
         Backend backend = open(2);
         backend.close();
         backend.close();

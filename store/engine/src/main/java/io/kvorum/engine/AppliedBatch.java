@@ -80,7 +80,7 @@ final class AppliedBatch {
         return hasChanged;
     }
 
-    /** True if an idle cluster writes such entries all the time. */
+    /** Returns true if all applied entries are heartbeat writes, which even an idle cluster makes continuously. */
     boolean hasOnlyHeartbeats() {
         return results.stream()
                 .allMatch(result -> HeartbeatWrites.includes(result.entry().command(), result.applied()));
@@ -100,7 +100,10 @@ final class AppliedBatch {
         }
     }
 
-    /** The entries before the failed one succeeded, and will succeed again. */
+    /**
+     * Restores the stored state, applies the entries before the failed entry again, and then retries the failed entry. The earlier
+     * entries have succeeded once, so they will succeed again.
+     */
     private void applyAround(int failed, RuntimeException failure) {
         log.atWarn()
                 .setCause(failure)

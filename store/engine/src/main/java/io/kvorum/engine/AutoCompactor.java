@@ -64,7 +64,10 @@ final class AutoCompactor implements AutoCloseable {
         }
     }
 
-    /** Every member samples revisions, so that a new leader has their times. */
+    /**
+     * Samples the current revision, and compacts if this member is the leader. Every member samples, so that a new leader knows the
+     * times of earlier revisions.
+     */
     void look() {
         Revision now = newest.get();
         switch (request) {

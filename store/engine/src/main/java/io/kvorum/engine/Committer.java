@@ -85,8 +85,8 @@ final class Committer implements AutoCloseable {
     }
 
     /**
-     * Schedules a flush after compacted history was removed. An idle cluster frees little space, so it waits for the next heartbeat
-     * flush.
+     * Schedules a flush after compacted history was removed. An idle cluster frees little space, so its deletions wait for the next
+     * flush of heartbeat writes.
      */
     void swept() {
         if (!isIdleSinceSweep.getAndSet(true)) {

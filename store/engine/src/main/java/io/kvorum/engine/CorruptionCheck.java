@@ -39,7 +39,7 @@ final class CorruptionCheck implements AutoCloseable {
     private final Maintenance upkeep;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    /** Hashing reads the whole history; only the leader requests it. */
+    /** Limits concurrent hash computations, because each reads the whole history. Only the leader requests a hash. */
     private final Semaphore hashing = new Semaphore(2);
 
     private volatile boolean isLeading;

@@ -331,7 +331,10 @@ public final class EmbeddedStore implements Store {
                                 answered(proposer.propose(allowance.of(new Command.Transact(bounded, rules)), fence)));
     }
 
-    /** Uses etcd's rules only where they make a difference, because members of the first release do not support them. */
+    /**
+     * Selects the rules for a transaction. Uses etcd's rules only where they make a difference, because members that run the first
+     * Kvorum release do not support them.
+     */
     private TxnRules rulesFor(Operation.Txn txn) {
         boolean isDifferent = TxnRules.FIRST.violation(txn).isPresent()
                 && TxnRules.ETCD.violation(txn).isEmpty();

@@ -13,7 +13,10 @@ interface FlushSchedule {
     /** Like {@link #due}, but flushes immediately, because the backlog is large. Thread-safe. */
     void plenty(Runnable flush);
 
-    /** Schedules the flush of swept deletions, which may wait for the next other flush. Called by a thread of the store. */
+    /**
+     * Schedules the flush that deletes compacted history. This flush may be deferred until another flush runs. Called by a thread of the
+     * store.
+     */
     void swept(Runnable flush);
 
     /** Runs the final flush when the store closes, unless a crash is being simulated. */

@@ -8,9 +8,12 @@ import java.util.concurrent.TimeUnit;
 final class FlushThread implements FlushSchedule {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A member that restarts without a quorum serves what is in the file, so changes get there soon. */
+    /** The delay before a flush. It is short, because a member that restarts without a quorum serves only the data in the database file. */
     private static final Duration DELAY = Duration.ofSeconds(1);
-    /** Each flush rewrites the file's upper pages, and an idle cluster updates its leases all the time. */
+    /**
+     * The delay before a flush of heartbeat writes. It is long, because each flush rewrites the upper pages of the database's trees, and
+     * an idle cluster updates its leases continuously.
+     */
     private static final Duration HEARTBEAT_DELAY = Duration.ofMinutes(15);
 
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
@@ -31,7 +34,8 @@ final class FlushThread implements FlushSchedule {
     }
 
     private void schedule(Runnable flush, Duration after) {
-        // At most one of each kind waits, so the queue is bounded; once it is closed, nothing more is to be applied.
+        // At most one flush of each kind is pending, so the queue is bounded. After the executor is shut down, no
+        // further flush is needed.
         if (!thread.isShutdown()) {
             thread.schedule(flush, after.toNanos(), TimeUnit.NANOSECONDS);
         }

@@ -22,7 +22,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceMaintenance.class);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
-    /** The margin keeps the next few writes from raising the alarm again. */
+    /** The fraction of the quota below which the alarm is disarmed. The margin keeps the next few writes from raising the alarm again. */
     private static final double DISARM_BELOW_QUOTA = 0.8;
 
     private final ReplicatedLog log;
@@ -74,7 +74,7 @@ public final class SpaceMaintenance implements AutoCloseable {
                 : log.ask(member, query, QUERY_TIMEOUT);
     }
 
-    /** Another member that still exceeds its quota keeps or raises its own alarm. */
+    /** Disarms the NOSPACE alarms that no longer apply. Another member that still exceeds its quota keeps or raises its own alarm. */
     private void disarmAlarms() {
         for (Alarm alarm : maintenance.alarms()) {
             if (alarm.kind() != Alarm.Kind.NO_SPACE || !isResponsibleFor(alarm) || !file.isHealthy()) {
@@ -91,7 +91,10 @@ public final class SpaceMaintenance implements AutoCloseable {
         }
     }
 
-    /** Each member handles its own alarm, and the leader also handles those of removed members. */
+    /**
+     * Returns true if this member handles the alarm. Each member handles its own alarm, and the leader also handles the alarms of
+     * removed members.
+     */
     private boolean isResponsibleFor(Alarm alarm) {
         return alarm.member() == log.self().value()
                 || (log.leadership().isSelf()

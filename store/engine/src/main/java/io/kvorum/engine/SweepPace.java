@@ -10,7 +10,10 @@ final class SweepPace {
     static final int FEWEST_RECORDS = 10;
     static final int MAX_RECORDS = 1000;
 
-    /** A step that was slow because the disk hung or the process was stopped does not predict the next one. */
+    /**
+     * The longest pause between steps. It is limited because a step that was slow due to a hung disk or a stopped process does not
+     * predict the duration of the next step.
+     */
     static final Duration LONGEST_REST = Duration.ofSeconds(1);
 
     private static final Duration SHORT_STEP = Duration.ofNanos(500_000);

@@ -47,7 +47,10 @@ final class Sweeper implements AutoCloseable {
         }
     }
 
-    /** A failed step is retried at the next wake-up. The committer gets the same error and reports it. */
+    /**
+     * Deletes the compacted history step by step. A failed step is retried at the next wake-up; the committer gets the same error and
+     * reports it.
+     */
     private void sweepAll() throws InterruptedException {
         try {
             boolean[] goesOn = {true};

@@ -178,7 +178,7 @@ public class CommitTest {
     }
 
     @Test
-    void manyReadersShareOneBarrier() throws Exception {
+    void concurrentReadersShareOneReadBarrier() throws Exception {
         try (TestStore script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             script.put("a", "1");

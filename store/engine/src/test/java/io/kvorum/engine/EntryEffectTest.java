@@ -59,7 +59,7 @@ class EntryEffectTest implements StoreCalls {
     }
 
     @Test
-    void copyOfTooManyBytesIsRejectedBeforeItEntersTheLog() {
+    void transactionThatCopiesTooManyValueBytesIsRejectedBeforeItEntersTheLog() {
         Operation.Txn copies = fillAndCopy(20, LARGE);
         Revision before = store.readBarrier();
 
@@ -68,7 +68,7 @@ class EntryEffectTest implements StoreCalls {
     }
 
     @Test
-    void copyOfManySmallValuesReturnsTheResponseOfTheOriginalRequest() {
+    void transactionThatCopiesManySmallValuesReturnsOneResultPerRequestedPut() {
         Revisioned<OperationResult.OfTxn> answered = store.txn(fillAndCopy(100, "v"));
 
         assertThat(answered.answer().answers()).hasSize(100).hasOnlyElementsOfType(OperationResult.OfPut.class);
@@ -87,7 +87,7 @@ class EntryEffectTest implements StoreCalls {
     }
 
     @Test
-    void deleteWithTooManyPreviousValuesIsAppliedAndReportsIt() {
+    void deleteWithAnOversizedResponseIsAppliedAndTheErrorSaysSo() {
         fillAndCopy(50, LARGE);
 
         assertThatThrownBy(

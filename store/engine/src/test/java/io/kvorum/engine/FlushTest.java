@@ -280,7 +280,7 @@ class FlushTest {
     }
 
     @Test
-    void onlyHeartbeatsStayOutOfTheFileForLong() throws Exception {
+    void onlyHeartbeatsStayUnflushedForLong() throws Exception {
         String lease = "/registry/leases/kube-node-lease/h1";
         try (TestStore script = open("a")) {
             script.put(lease, "1");

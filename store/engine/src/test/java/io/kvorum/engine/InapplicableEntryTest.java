@@ -82,7 +82,7 @@ class InapplicableEntryTest {
     }
 
     @Test
-    void logWithSuchAnEntryIsReplayedAtStartup() throws IOException {
+    void logWithAnInapplicableEntryIsReplayedAtStartup() throws IOException {
         Revision reached;
         try (TestStore script = open()) {
             script.put("a", "1");

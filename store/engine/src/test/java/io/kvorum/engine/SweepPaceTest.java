@@ -29,7 +29,7 @@ class SweepPaceTest {
     }
 
     @Test
-    void sweepIsFasterWhileACallerWaitsForIt() {
+    void compactionCleanupIsFasterWhileACallerWaitsForIt() {
         pace.adapt(Duration.ofMillis(1), true);
 
         assertThat(pace.rest()).isEqualTo(Duration.ofMillis(1));

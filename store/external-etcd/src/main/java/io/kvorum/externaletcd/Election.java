@@ -238,7 +238,7 @@ final class Election implements AutoCloseable {
         all.forEach(each -> each.tell(now));
     }
 
-    /** A leader that cannot renew its lease steps down before another can be elected. */
+    /** Steps down if this server could not renew its lease in time, before another server can be elected. */
     private void stepDownIfExpired() {
         // allow for the delay and the duration of the next check
         long limit = config.leaderLease()
@@ -249,7 +249,7 @@ final class Election implements AutoCloseable {
         lead(isSure ? fence : null);
     }
 
-    /** Must be called before the connections close, so that another server can become the leader immediately. */
+    /** Stops the election. Must be called before the connections close, so that another server can become the leader immediately. */
     @Override
     public void close() {
         lock.lock();
@@ -275,7 +275,7 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** Wraps a leader's write in a check that the election key is still the one that it created. */
+    /** Wraps a leader's write in a check that the election key is still the one that this leader created. */
     static TxnRequest guarded(TxnRequest txn, Fence fence) {
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /** Sends requests to the first etcd member that responds. A write that may have reached a member is never resent. Thread-safe. */
 final class EtcdClient {
     private static final Duration TIMEOUT_FOR_COMPACTED = Duration.ofSeconds(5);
-    /** Makes a member without a leader fail immediately instead of waiting for one. */
+    /** Request metadata that makes a member without a leader fail the request immediately instead of waiting for a leader. */
     private static final Metadata HAS_LEADER = new Metadata();
 
     static {
@@ -136,7 +136,7 @@ final class EtcdClient {
         }
     }
 
-    /** The compaction revision. etcd reports it only to watches that start before it. */
+    /** Finds the compaction revision with a watch, because etcd reports that revision only to watches that start before it. */
     private Revision findCompacted() {
         long deadline = System.nanoTime() + TIMEOUT_FOR_COMPACTED.toNanos();
         try (WatchCall watch = WatchCall.ofNothing(members.current())) {

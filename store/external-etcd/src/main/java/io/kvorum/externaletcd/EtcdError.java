@@ -40,7 +40,8 @@ final class EtcdError {
     }
 
     /**
-     * The cluster's definite error; empty if it was unreachable or could not process the request.
+     * Returns the exception for a definite rejection by the cluster; empty if the cluster was unreachable or could not process the
+     * request.
      *
      * @param about the requested revision
      * @param compacted looks up the compaction revision

@@ -21,7 +21,7 @@ final class EtcdRequests {
 
     private EtcdRequests() {}
 
-    /** Does not copy, because the store's bytes are immutable. */
+    /** Wraps the bytes without copying them, because the store's bytes are immutable. */
     static ByteString text(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.asReadOnlyBuffer());
     }

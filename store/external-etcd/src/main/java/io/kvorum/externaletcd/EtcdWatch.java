@@ -18,8 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that survives connection failures: it resumes after the last revision it received, on any member that responds. It delivers
- * nothing while no member does.
+ * A watch that survives connection failures: it resumes after the last revision it received, on any member that responds. It delivers no
+ * events while no member responds.
  */
 final class EtcdWatch implements WatchStream {
     private static final Duration PAUSE = Duration.ofMillis(300);
@@ -123,7 +123,7 @@ final class EtcdWatch implements WatchStream {
         }
     }
 
-    /** A batch holds whole revisions. Empty when none of them has an event in this range. */
+    /** Converts a response to a batch of whole revisions. Returns empty if none of those revisions has an event in the watched range. */
     private Optional<WatchBatch> batch(WatchResponse said, WatchCall from) throws InterruptedException {
         if (said.getCompactRevision() > 0) {
             Revision compacted = new Revision(said.getCompactRevision());

@@ -169,7 +169,7 @@ public final class ExternalEtcd implements Store {
             try {
                 return barrier(timeout);
             } catch (StoreException.TimedOut e) {
-                // The cluster is reachable, or this would be another exception.
+                // The cluster is reachable: an unreachable cluster causes a different exception.
                 if (System.nanoTime() > deadline) {
                     throw e;
                 }

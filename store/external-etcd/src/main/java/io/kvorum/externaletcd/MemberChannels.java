@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The connections to the etcd members. All requests use the same member until it fails, then the next. Thread-safe. */
 final class MemberChannels implements AutoCloseable {
     private static final int CONNECT_LIMIT_MILLIS = 2_000;
-    /** etcd closes connections that ping more often than every five seconds. */
+    /** The keepalive interval. etcd closes connections that ping more often than every five seconds. */
     private static final int SIGN_OF_LIFE_SECONDS = 10;
 
     private static final int SIGN_OF_LIFE_LIMIT_SECONDS = 5;

@@ -41,8 +41,8 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
     }
 
     /**
-     * Watches every key, so that the reader sees each revision and can track its own progress. Before etcd 3.4.25 and 3.5.8, progress
-     * notifications can overtake events.
+     * Watches every key, so that the reader sees each revision and can track its own progress. The reader cannot rely on progress
+     * notifications, which can overtake events before etcd 3.4.25 and 3.5.8.
      */
     static WatchCall ofEverything(MemberChannels.Member member, long firstRevision, boolean wantsPrevious) {
         return new WatchCall(

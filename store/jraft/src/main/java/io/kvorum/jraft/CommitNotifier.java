@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * which delays a write through a follower of an idle cluster. Thread-safe.
  *
  * <p>The notification is an ordinary heartbeat that names the committed entry as its previous entry. A follower with entries in flight
- * is notified after it acknowledges them. One that rejects the heartbeat, because it is still receiving a snapshot, is skipped for a
- * while. While no follower sends requests to this member, none is waiting, so notifications are sent only after commits pause briefly;
- * later entries carry the commit index, though not each one ({@link CommitPace}).
+ * is notified after it acknowledges them. A follower that rejects the heartbeat, because it is still receiving a snapshot, is skipped
+ * for a while. If no follower has recently sent a request to this member, no follower is waiting for a commit. Notifications are then
+ * sent only when commits pause briefly; until then, some of the later AppendEntries requests carry the commit index ({@link
+ * CommitPace}).
  */
 final class CommitNotifier {
     private static final Duration NO_ANSWER_NEEDED = Duration.ofMillis(500);
@@ -45,7 +46,7 @@ final class CommitNotifier {
     private final ScheduledExecutorService timers;
     private final AtomicBoolean telling = new AtomicBoolean();
     private final AtomicBoolean resting = new AtomicBoolean();
-    /** Cached, because formatting a name is slow. */
+    /** The JRaft peer ID of each member. Cached, because formatting an ID is slow. */
     private final Map<Member, PeerId> names = new ConcurrentHashMap<>();
 
     private final Map<PeerId, Long> told = new ConcurrentHashMap<>();
@@ -145,7 +146,7 @@ final class CommitNotifier {
         return rejected != null && System.nanoTime() - rejected < LATELY.toNanos();
     }
 
-    /** Returns 0, which has no term, once the log has stopped. */
+    /** Returns the commit index. After the log has stopped, returns 0, an index that has no term. */
     private long committed() {
         try {
             return node.getLastCommittedIndex();

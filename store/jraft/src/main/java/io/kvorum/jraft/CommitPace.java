@@ -7,13 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Decides how soon followers are notified of commits. Each notification wakes the follower's apply thread, so one per entry pays off
- * only while a request waits there. Thread-safe.
+ * Decides how soon followers are notified of commits. Each notification wakes the follower's apply thread, so one notification per entry
+ * is useful only while a request is waiting at a follower. Thread-safe.
  */
 final class CommitPace {
     /** A follower that sent a request within this time is likely to send another. */
     private static final Duration LATELY = Duration.ofSeconds(1);
-    /** Too short for watchers on a follower to notice, but long enough for several entries of a single writer. */
+    /**
+     * The delay of a notification when no request is waiting. It is too short for watchers on a follower to notice, but long enough to
+     * cover several entries of a single writer.
+     */
     static final Duration LITTLE_WHILE = Duration.ofMillis(10);
 
     private final LongSupplier clock;

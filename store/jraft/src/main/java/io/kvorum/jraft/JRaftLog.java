@@ -151,7 +151,7 @@ public final class JRaftLog implements ReplicatedLog {
 
     /**
      * Records a member's address from an external source. If all addresses changed while the cluster was down, it is enough for one
-     * member to get the new ones. May be called before the start; a wrong address is harmless.
+     * member to get the new addresses. May be called before the log is started; a wrong address is harmless.
      */
     public void learnAddress(MemberId member, InetSocketAddress address) {
         RunningMember now;

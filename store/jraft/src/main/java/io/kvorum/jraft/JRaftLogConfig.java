@@ -62,7 +62,8 @@ public record JRaftLogConfig(
      * The Raft timing parameters.
      *
      * @param heartbeat the leader's heartbeat interval
-     * @param election a follower starts an election after a random time of one to two times this without a heartbeat
+     * @param election the election timeout; a follower starts an election when it has received no heartbeat for a random time between
+     *     one and two timeouts
      */
     public record Timings(Duration heartbeat, Duration election) {
         /**

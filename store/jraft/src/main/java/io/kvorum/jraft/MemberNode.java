@@ -19,7 +19,7 @@ final class MemberNode extends NodeImpl {
         super(group, name);
     }
 
-    /** Created while the node starts. */
+    /** Returns the peer client, which is created while the JRaft node starts. */
     PeerClient client() {
         return (PeerClient) ((AbstractClientService) getRpcService()).getRpcClient();
     }
@@ -40,9 +40,9 @@ final class MemberNode extends NodeImpl {
     }
 
     /**
-     * Starts replication to the members that lack it. JRaft records the members that were unreachable at its election, but forgets them
-     * during a leadership transfer. If the transfer fails, they would receive nothing until the next election. Members that are still
-     * unreachable are recorded again.
+     * Starts replication to the members that this leader is not replicating to. JRaft records the members that were unreachable when
+     * this leader was elected, but discards that record during a leadership transfer. If the transfer fails, those members would receive
+     * nothing until the next election. Members that are still unreachable are recorded again.
      */
     void replicateToAll() {
         writeLock.lock();

@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** JRaft's options for one member. They include the member's network, because JRaft passes them to {@link PeerRpcFactory}. */
 final class MemberOptions extends NodeOptions {
-    /** The leader's heap is larger than a follower's, and its CPUs are busier. */
+    /**
+     * The factor from this member's garbage collection pause to the election timeout. It allows for a leader whose heap is larger and
+     * whose CPUs are busier than a follower's.
+     */
     private static final int PAUSE_FACTOR = 3;
-    /** The election timeout of K3s. */
+    /** The limit up to which garbage collection pauses extend the election timeout. It equals the election timeout of K3s. */
     private static final long MAX_EXTENDED_MILLIS = 5000;
 
     private final PeerNetwork network;
@@ -41,7 +44,8 @@ final class MemberOptions extends NodeOptions {
         // JRaft holds its lock while it pings, so an unreachable peer must not delay an election.
         setRpcConnectTimeoutMs(150);
         setRpcDefaultTimeout((int) Math.max(1000, 4 * election));
-        // Covers the whole transfer. Each of its requests has a short timeout, and a broken connection aborts it.
+        // This timeout covers the whole snapshot transfer. Each request has its own short timeout, and a broken
+        // connection aborts the transfer.
         setRpcInstallSnapshotTimeout((int) Duration.ofHours(24).toMillis());
         setRpcProcessorThreadPoolSize(6);
         setRaftOptions(raftOptions(config));
@@ -77,12 +81,18 @@ final class MemberOptions extends NodeOptions {
         return options;
     }
 
-    /** Called after the node has started, because it derives the heartbeat interval and its timers from the configured timeout. */
+    /**
+     * Makes the election timeout allow for the measured garbage collection pauses. Called after the JRaft node has started, because the
+     * node must derive its heartbeat interval and timers from the configured timeout.
+     */
     void allowFor(GcPauses measured) {
         pauses = measured;
     }
 
-    /** All members hold the same objects, so this member's garbage collections show how long a healthy leader may be silent. */
+    /**
+     * Returns the election timeout, extended to allow for garbage collection pauses. All members hold the same objects, so this member's
+     * pauses show how long a healthy leader may not respond.
+     */
     @Override
     public int getElectionTimeoutMs() {
         GcPauses measured = pauses;
@@ -92,8 +102,9 @@ final class MemberOptions extends NodeOptions {
     }
 
     /**
-     * How long a leader keeps its role without hearing from a quorum. Commits need a quorum anyway, so stepping down before another
-     * could be elected would only turn a brief stall into an election. Reads do not rely on this lease: each one contacts a quorum.
+     * Returns how long a leader keeps its role without a response from a quorum. Commits need a quorum anyway, so stepping down before
+     * another leader could be elected would only turn a brief stall into an election. Reads do not rely on this lease: each read
+     * contacts a quorum.
      */
     @Override
     public int getLeaderLeaseTimeoutMs() {

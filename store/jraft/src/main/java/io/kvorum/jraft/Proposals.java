@@ -43,7 +43,10 @@ final class Proposals {
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration AWAIT_LEADER = Duration.ofSeconds(1);
-    /** Proposals are already bounded here, so this only delays a burst until the leader has capacity. */
+    /**
+     * The time for which an entry is retried while the leader is busy. This member already limits its proposals, so retrying only delays
+     * a burst until the leader has capacity.
+     */
     private static final Duration AWAIT_SPACE = Duration.ofSeconds(5);
 
     private static final long AGAIN_AFTER_MILLIS = 20;
@@ -164,8 +167,8 @@ final class Proposals {
                 switch (status.getRaftError()) {
                     case EBUSY -> new Rejection.Busy();
                     case ENODESHUTDOWN -> new Rejection.Stopped(text);
-                    // The same code also fails entries that are in the log when leadership is lost. Those may still be
-                    // committed.
+                    // JRaft also reports EPERM for entries that are in the log when leadership is lost. Those entries
+                    // may still be committed.
                     case EPERM ->
                         text.startsWith("Is not leader") ? new Rejection.NoLeader() : new Rejection.Unknown(text);
                     default -> new Rejection.Unknown(text);
@@ -185,8 +188,8 @@ final class Proposals {
     }
 
     /**
-     * Retries briefly if the leader did not accept the entry: it was unreachable, no longer the leader, transferring leadership or busy.
-     * Waits for an entry that the next leader may have.
+     * Handles the result of passing an entry to the leader. Retries briefly if the leader was unreachable, no longer the leader,
+     * transferring leadership or busy. If the outcome is unknown, delays the rejection, because the next leader may have the entry.
      */
     private void handed(Ticket ticket, Optional<Rejection> rejection) {
         Duration timeout = rejection.map(Proposals::timeout).orElse(Duration.ZERO);

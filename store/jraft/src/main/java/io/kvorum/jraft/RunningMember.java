@@ -100,7 +100,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     private volatile @Nullable String broken;
     private volatile boolean closing;
     private volatile @Nullable PeerClient client;
-    /** Set once the node runs, because its client is created during startup. */
+    /** Null until the JRaft node runs, because proposals need the peer client that the node creates during startup. */
     private volatile @Nullable Proposals proposals;
 
     private volatile @Nullable Membership membership;
@@ -160,8 +160,8 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     /**
-     * This member's name in the Raft configuration. The name contains an address, and a single member whose address changed must still
-     * find itself there.
+     * Returns this member's peer ID as it appears in the Raft configuration. The ID contains an address, and the only member of a
+     * cluster must still find itself in the configuration after its address has changed.
      */
     private PeerId ownName() throws IOException {
         var options = new com.alipay.sofa.jraft.option.RaftOptions();
@@ -220,7 +220,8 @@ final class RunningMember implements StateMachineDriver.Listener {
         server.whenAsked(commits::asked);
         server.limitBacklog(() -> applier.applied().index());
         NodeManager.getInstance().addAddress(name.getEndpoint());
-        // In parallel, because both mostly load classes. Until the node runs, peers get an error response.
+        // Starts the listener in parallel with the JRaft node, because both mostly load classes. Until the node runs,
+        // peers get an error response.
         var listening = new FutureTask<Void>(this::listen, null);
         Thread.ofPlatform().daemon().name("peer-listen").start(listening);
         try {
@@ -318,7 +319,10 @@ final class RunningMember implements StateMachineDriver.Listener {
         return made;
     }
 
-    /** The leadership last reported to the state machine, unless it was lost since and that report is pending. */
+    /**
+     * Returns the leadership that was last reported to the state machine. If this member has lost leadership but the loss is not
+     * reported yet, the result names no leader.
+     */
     Leadership leadership() {
         Leadership told = leadership;
         return told.isSelf() && !node.isLeader(false) ? new Leadership(told.term(), null, false) : told;
@@ -344,7 +348,7 @@ final class RunningMember implements StateMachineDriver.Listener {
                 .toList();
     }
 
-    /** JRaft no longer reports it after it has stopped or failed. */
+    /** Returns JRaft's applied index, or the state machine's after JRaft has stopped or failed and no longer reports one. */
     private long appliedIndex() {
         try {
             return node.getLastAppliedLogIndex();
@@ -385,7 +389,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         return space.trouble();
     }
 
-    /** Handles this member's removal, reported by a peer or by the log. All further calls fail with that reason. */
+    /** Handles this member's removal, reported by a peer or by the log. All further calls fail with an error that reports the removal. */
     private void removed() {
         if (closing || !isRemoved.compareAndSet(false, true)) {
             return;
@@ -495,8 +499,9 @@ final class RunningMember implements StateMachineDriver.Listener {
         }
         long upTo = applier.applied().index();
         long bytes = applier.passedBytes();
-        // Not on this thread: JRaft's queue may be full, and the caller may be its consumer. Not on the network's
-        // threads either: they reject tasks when busy, which would stop the applying of entries permanently.
+        // Uses a new thread, because JRaft's queue may be full and the current thread may be its consumer. The network
+        // threads are unsuitable too: they reject tasks when busy, which would permanently stop this member from
+        // applying entries.
         Thread.ofVirtual()
                 .name("snapshot-request")
                 .start(() -> node.snapshot(status -> {
@@ -538,7 +543,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         leader = now;
         PeerClient via = client;
         if (now != null && via != null) {
-            via.checkConnection(now.getEndpoint(), true); // proposals will be forwarded there
+            via.checkConnection(now.getEndpoint(), true); // proposals will be forwarded to the leader
         }
     }
 

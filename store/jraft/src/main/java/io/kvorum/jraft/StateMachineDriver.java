@@ -195,7 +195,7 @@ final class StateMachineDriver extends StateMachineAdapter {
         }
     }
 
-    /** Reports the members at the index to the state machine if they changed. Does nothing while it is busy. */
+    /** Reports the members at the index to the state machine if they changed. Does nothing while the state machine is busy. */
     List<Member> showMembers(long appliedIndex) {
         if (calls.tryLock()) {
             try {
@@ -213,8 +213,9 @@ final class StateMachineDriver extends StateMachineAdapter {
     }
 
     /**
-     * Saves only a mark; see {@code SnapshotDirectory}. JRaft truncates the log before a mark, so the mark is written only after the state
-     * machine has persisted those entries. Applying continues in the meantime.
+     * Saves only a marker file instead of the state; see {@code SnapshotDirectory}. JRaft truncates the log before the marker's
+     * position, so the marker is written only after the state machine has persisted those entries. Entries continue to be applied in the
+     * meantime.
      */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
@@ -230,7 +231,7 @@ final class StateMachineDriver extends StateMachineAdapter {
             writer.addFile(StateFiles.MARK);
             return Status.OK();
         } catch (IOException | RuntimeException e) {
-            // Not EIO, which would stop this member. The log only stays longer.
+            // Not EIO, which would stop this member. The only effect is that the log is not truncated yet.
             return new Status(RaftError.EBUSY, "could not write the snapshot marker file: %s", e);
         }
     }

@@ -68,7 +68,7 @@ class CatchUpTest {
     }
 
     @Test
-    void leaderServesWhileItCopiesItsState() {
+    void leaderServesRequestsWhileItCopiesItsState() {
         Member first = TestMember.voter(1);
         TestMember leader = start(first, List.of(first));
         leader.awaitLead();

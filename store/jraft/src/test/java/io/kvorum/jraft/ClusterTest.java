@@ -469,7 +469,7 @@ class ClusterTest {
     }
 
     @Test
-    void lastOfThreeIsForciblyResetToASingleMember() {
+    void lastSurvivorOfThreeMembersIsForciblyResetToASingleMemberCluster() {
         startThree();
         leader().write("before");
         TestMember last = follower();

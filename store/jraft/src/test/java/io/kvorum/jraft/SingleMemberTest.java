@@ -78,7 +78,7 @@ class SingleMemberTest {
     }
 
     @Test
-    void entriesComeInBatchesAndInOrder() {
+    void entriesAreAppliedInBatchesAndInOrder() {
         try (var member = start()) {
             List<TestProposal> proposals = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
@@ -160,7 +160,7 @@ class SingleMemberTest {
     }
 
     @Test
-    void tooManyProposalsAreBusyAndAnOversizedEntryIsAnError() {
+    void excessProposalsAreRejectedAsBusyAndAnOversizedEntryIsAnError() {
         var limits = new JRaftLogConfig.Limits(10, 1000, 100, 16, 1000);
         var c = config();
         var config = new JRaftLogConfig(

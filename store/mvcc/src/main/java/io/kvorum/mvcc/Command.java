@@ -22,13 +22,14 @@ public sealed interface Command {
     record LeaseRevoke(LeaseId id) implements Command {}
 
     /**
-     * Revokes a lease that the leader found expired, and deletes its keys in one revision. Has no effect if the lease was renewed since.
+     * Revokes a lease that the leader found expired, and deletes its keys in one revision. Has no effect if the lease was renewed after
+     * the leader's check.
      *
      * @param renewals the number of renewals that the leader had seen
      */
     record LeaseExpire(LeaseId id, long renewals) implements Command {}
 
-    /** Records the remaining TTL of a lease, so that a new leader does not restart it. A value of 0 renews the lease. */
+    /** Records the remaining TTL of a lease, so that a new leader does not restart the full TTL. A value of 0 renews the lease. */
     record LeaseCheckpoint(LeaseId id, long remainingSeconds) implements Command {}
 
     /** Requests that the leader checkpoint the remaining TTL of a lease. Changes nothing itself. */

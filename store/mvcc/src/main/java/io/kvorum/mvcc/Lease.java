@@ -9,13 +9,13 @@ import java.nio.ByteBuffer;
  * The replicated state of a lease.
  *
  * @param remainingSeconds the remaining TTL at the last checkpoint; 0 means the full TTL
- * @param renewals the number of renewals through the Raft log; only the leader knows of the others
+ * @param renewals the number of renewals through the Raft log; renewals outside the log are known only to the leader
  */
 public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long renewals) {
     private static final int ID = 1;
     private static final int TTL = 2;
     private static final int REMAINING = 3;
-    /** A Kvorum extension, which etcd skips. */
+    /** The protobuf field number of the renewal count, a Kvorum extension that etcd skips. */
     private static final int RENEWALS = 15;
 
     public Lease(LeaseId id, long ttlSeconds, long remainingSeconds) {

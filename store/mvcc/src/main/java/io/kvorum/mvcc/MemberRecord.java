@@ -17,7 +17,7 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
     private static final int NAME = 2;
     private static final int PEER_URL = 3;
     private static final int CLIENT_URL = 4;
-    /** A field that etcd's message does not have. */
+    /** The protobuf field number of {@code isVoteDue}, which etcd's message does not have. */
     private static final int VOTE_DUE = 16;
 
     public MemberRecord {

@@ -7,7 +7,7 @@ import io.kvorum.mvcc.auth.AuthProblem;
 public sealed interface Outcome {
     record Transacted(OperationResult.OfTxn answer) implements Outcome {}
 
-    /** The transaction was applied, but what it read exceeds the {@code ReadBudget}. */
+    /** The transaction was applied, but the data that it read exceeds the {@code ReadBudget}. */
     record ResponseTooLarge() implements Outcome {}
 
     record Compacted() implements Outcome {}

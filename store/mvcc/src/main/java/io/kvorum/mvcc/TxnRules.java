@@ -26,7 +26,10 @@ public enum TxnRules {
         return mayWriteTwice(txn.success()) || mayWriteTwice(txn.failure()) ? Optional.of(DUPLICATE) : Optional.empty();
     }
 
-    /** A fast path: most branches have at most one operation and need no check. */
+    /**
+     * Returns true if the branch may write a key twice. This is a fast path: most branches have at most one operation and need no
+     * further check.
+     */
     private boolean mayWriteTwice(List<Operation> branch) {
         boolean isPlain = branch.isEmpty() || (branch.size() == 1 && !(branch.getFirst() instanceof Operation.Txn));
         return !isPlain && writesOf(branch) == null;

@@ -8,12 +8,12 @@ package io.kvorum.raft;
  * @param missing the number of entries, known to the leader as committed, that its log lacks
  */
 public record Progress(long lastIndex, long appliedIndex, long missing) {
-    /** A learner may be promoted when it lacks at most this many entries, which a leader sends very quickly. */
+    /** A learner may be promoted when it lacks at most this many entries. A leader sends that many entries very quickly. */
     public static final long CAUGHT_UP_ENTRIES = 1000;
 
     /**
-     * A member without entries has never caught up, however short the log is: it may lack the initial state, and does not know whom to
-     * vote for.
+     * Returns true if the member may be promoted. A member without entries never counts as caught up, however short the log is: it may
+     * lack the initial state, and does not know which member to vote for.
      */
     public boolean isCaughtUp() {
         return lastIndex > 0 && missing <= CAUGHT_UP_ENTRIES;

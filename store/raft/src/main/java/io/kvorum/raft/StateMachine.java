@@ -16,8 +16,8 @@ public interface StateMachine {
     void apply(List<Committed> batch);
 
     /**
-     * Makes the applied entries durable and returns their position; later entries must stay in the log. May be called on any thread,
-     * concurrently with apply. A state machine that applies durably need not override it.
+     * Makes the applied entries durable and returns the position of the last one; later entries must stay in the log. May be called on
+     * any thread, concurrently with apply. A state machine whose apply is already durable need not override this method.
      */
     default LogPosition persist() {
         return applied();

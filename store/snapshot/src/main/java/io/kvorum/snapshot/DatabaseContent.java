@@ -24,9 +24,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Presents all keys of a SQL datastore as snapshot content, with their revisions; earlier history is marked as compacted. Such a store
- * keeps only the TTL of a key's lease, which restarts after a restore. Values are read one at a time, so only the keys are held in
- * memory. Not thread-safe.
+ * Presents all keys of a SQL datastore as snapshot content, with their revisions; earlier history is marked as compacted. A SQL
+ * datastore keeps only the TTL of a key's lease, and that TTL restarts after a restore. Values are read one at a time, so only the keys
+ * are held in memory. Not thread-safe.
  */
 public final class DatabaseContent implements PointInTimeContent {
     private final Store store;

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * SnapshotDamaged} instead of returning invalid data. Not thread-safe.
  */
 public final class SnapshotFile implements SnapshotContent, AutoCloseable {
-    /** Metadata buckets have few entries, so more indicate corruption. */
+    /** The maximum number of entries in a metadata bucket. These buckets have few entries, so a larger number indicates corruption. */
     private static final int MAX_FACTS = 1024;
 
     private static final int MAX_FACT_BYTES = 64 << 10;
@@ -41,7 +41,7 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
         return new SnapshotFile(DatabaseFile.open(file, Trailer.BYTES));
     }
 
-    /** Opens a copy of {@code member/snap/db}, which has no trailer. Ignores a trailer if one is present. */
+    /** Opens a copy of {@code member/snap/db}, which has no trailing checksum. Ignores a trailing checksum if one is present. */
     public static SnapshotFile openUnverified(Path file) {
         try {
             int trailer = Trailer.isPresent(Files.size(file)) ? Trailer.BYTES : 0;

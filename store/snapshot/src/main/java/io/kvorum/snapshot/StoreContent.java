@@ -68,7 +68,10 @@ public final class StoreContent implements PointInTimeContent {
         return records;
     }
 
-    /** Omits the versions, which a restoring etcd would compare with its own. It sets them at its first start. */
+    /**
+     * Returns the snapshot's metadata without the cluster and storage versions, which a restoring etcd would compare with its own. etcd
+     * sets the versions at its first start.
+     */
     private SnapshotMeta facts() {
         LogPosition applied = state.applied();
         return new SnapshotMeta(

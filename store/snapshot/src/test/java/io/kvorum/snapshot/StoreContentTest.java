@@ -97,7 +97,7 @@ class StoreContentTest {
     }
 
     @Test
-    void aCompactionThatIsNotSweptYetIsFinishedByTheRealEtcd() throws Exception {
+    void realEtcdFinishesACompactionWhoseOldRevisionsAreNotYetDeleted() throws Exception {
         for (int i = 0; i < 50; i++) {
             put("key", "value-" + i, LeaseId.NONE);
         }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 final class AlarmReset {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmReset.class);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
-    /** The margin keeps the next few writes from raising the alarm again. */
+    /** The fraction of the quota below which the alarm is disarmed. The margin keeps the next few writes from raising the alarm again. */
     private static final double DISARM_BELOW_QUOTA = 0.8;
 
     private final Writer writer;
@@ -26,7 +26,7 @@ final class AlarmReset {
         this.checkedAt = clock.instant();
     }
 
-    /** Checks at most once a minute. */
+    /** Checks whether the alarm can be disarmed, at most once a minute. */
     void check() {
         Instant now = clock.instant();
         if (quotaBytes == SqlSettings.NO_QUOTA

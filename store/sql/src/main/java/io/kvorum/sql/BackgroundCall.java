@@ -28,9 +28,9 @@ final class BackgroundCall<T> {
     }
 
     /**
-     * After {@code timeout}, waits only while the database is reachable.
+     * Waits for the result of the call. After {@code timeout}, continues to wait only while the database is reachable.
      *
-     * @throws StoreException.NoQuorum if it is unreachable then
+     * @throws StoreException.NoQuorum if the database is unreachable after the timeout
      */
     T await(Duration timeout, Supplier<Optional<Instant>> awaySince) {
         Duration next = timeout;

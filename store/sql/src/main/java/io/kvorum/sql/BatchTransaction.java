@@ -54,7 +54,10 @@ final class BatchTransaction {
     interface Work<T> {
         T in(BatchTransaction turn) throws SQLException;
 
-        /** The keys whose last rows it will read, if known in advance. They are fetched for all clients at once. */
+        /**
+         * Returns the keys whose last rows this write will read, if they are known in advance. The rows are fetched for all clients at
+         * once.
+         */
         default List<Key> keys() {
             return List.of();
         }
@@ -96,7 +99,7 @@ final class BatchTransaction {
         return rows;
     }
 
-    /** The number of rows at the end of each client transaction. */
+    /** Returns the boundaries of the client transactions: for each one that wrote rows, the total number of rows written up to its end. */
     List<Integer> ends() {
         return ends;
     }
@@ -175,14 +178,14 @@ final class BatchTransaction {
     /**
      * Deletes obsolete rows of compacted changes, as many as time allows.
      *
-     * @param from the number already deleted
-     * @param most the maximum number to delete now
-     * @return the number deleted so far; all of them if the list no longer applies to this database
+     * @param from the number of rows already deleted
+     * @param most the maximum number of rows to delete now
+     * @return the number of rows deleted so far, or the total number of rows if the list no longer applies to this database
      */
     int sweep(Fence fence, CompactedRows rows, int from, int most) throws SQLException {
         rejectDeposed(fence);
         int all = rows.ids().size();
-        // the database may have been restored to an older copy since they were found
+        // the database may have been restored to an older copy since the obsolete rows were listed
         if (facts.read(Fact.TERM) != rows.term()
                 || facts.read(Fact.SWEPT) != rows.behind()
                 || compacted <= rows.upTo()) {

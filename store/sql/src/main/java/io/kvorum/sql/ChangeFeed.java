@@ -38,7 +38,7 @@ final class ChangeFeed {
     private volatile boolean sawLess;
 
     private volatile long newest;
-    /** Never greater than {@link #newest}. */
+    /** The compaction revision; never greater than {@link #newest}. */
     private volatile long compacted;
 
     ChangeFeed(Database database, SqlSettings settings, long newest, long compacted) {
@@ -57,7 +57,7 @@ final class ChangeFeed {
         return compacted;
     }
 
-    /** Returns empty before the first change. */
+    /** Returns the last change that this server has seen, or empty before the first change. */
     Optional<SeenChange> lastSeen() {
         return Optional.ofNullable(last).map(SeenChange::of);
     }

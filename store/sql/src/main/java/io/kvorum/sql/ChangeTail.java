@@ -66,7 +66,10 @@ final class ChangeTail implements AutoCloseable {
         }
     }
 
-    /** After an outage, the database may be an older copy to which another server has since written. */
+    /**
+     * Schedules a check that the table still contains the last seen change. After an outage, the database may be an older copy to which
+     * another server has since written.
+     */
     private void doubt() {
         if (doubted == null) {
             doubted = feed.lastSeen().orElse(null);

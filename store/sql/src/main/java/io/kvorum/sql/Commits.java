@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Committed transactions whose clients wait until they are durable. The writing thread adds them and syncs them itself or, while it has
- * more to write, leaves the sync to this class's thread.
+ * The committed transactions that are not durable yet, and whose clients are waiting. The writing thread adds the transactions and
+ * normally syncs them itself. While it has more to write, a background thread of this class syncs them instead.
  */
 final class Commits implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
@@ -111,7 +111,7 @@ final class Commits implements AutoCloseable {
         commit.group().forEach(write -> write.fail(reason));
     }
 
-    /** Syncs the pending transactions. None may be added afterwards. */
+    /** Syncs the pending transactions. No transaction may be added afterwards. */
     @Override
     public void close() {
         isClosed = true;

@@ -72,7 +72,7 @@ final class Database implements AutoCloseable {
                 since, "the database has been unreachable since %s: %s".formatted(since, reason));
     }
 
-    /** Called before each request. */
+    /** Records that a request is about to be sent. Called before each request. */
     void asks() {
         if (askedAt == null) {
             askedAt = clock.instant();

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Elects a leader among the servers that share a database: the server that created the newest term is the leader while its heartbeat
- * continues. Clocks are not compared. Runs on a dedicated thread, so that other blocked database calls cannot keep a leader from
- * stepping down in time. Any thread may read the fence.
+ * continues. The servers' clocks are not compared. Runs on a dedicated thread, so that other blocked database calls cannot keep a leader
+ * from stepping down in time. Any thread may read the fence, which holds this server's term as the leader.
  */
 final class Election implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
@@ -55,7 +55,7 @@ final class Election implements AutoCloseable {
 
     private record Seen(Sign sign, boolean isOwn) {}
 
-    /** Null while this server is not the leader. */
+    /** Returns the fence of this server's term as the leader, or null while this server is not the leader. */
     @Nullable
     Fence fence() {
         return fence;
@@ -87,7 +87,8 @@ final class Election implements AutoCloseable {
             Seen seen = writer.write(turn -> campaign(turn, began), timeout(began));
             if (!seen.sign().equals(last)) {
                 last = seen.sign();
-                // others may have seen this server's heartbeat immediately, and another's may have just been written
+                // this server's heartbeat counts from the start of the write, when others could first see it; another
+                // server's counts from now, because it may have just been written
                 lastAt = seen.isOwn() ? began : nanoTime.getAsLong();
             }
             ownTerm = seen.isOwn() ? seen.sign().term() : ownTerm;
@@ -107,7 +108,10 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** A leader that was stalled for longer still checks whether it is the leader. */
+    /**
+     * Returns the timeout of an election step: for a leader, the time left until it must step down. The timeout is at least one step
+     * interval, so that a stalled leader can still check whether it is the leader.
+     */
     private Duration timeout(long now) {
         Duration left = fence == null ? TIMEOUT : TIMEOUT.minusNanos(now - lastAt);
         return left.compareTo(EVERY) < 0 ? EVERY : left;

@@ -17,7 +17,11 @@ public final class FileShrinker {
         this.writer = writer;
     }
 
-    /** @return whether there may be more to release */
+    /**
+     * Releases some free pages in one transaction.
+     *
+     * @return whether there may be more pages to release
+     */
     boolean step() {
         long bytes =
                 writer.write(turn -> turn.table().dialect().shrink(turn.table().connection()));

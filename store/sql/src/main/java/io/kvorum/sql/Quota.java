@@ -19,7 +19,7 @@ final class Quota {
     private static final int ROW_BYTES = 16 << 10;
 
     private final long quotaBytes;
-    /** An upper bound from the writes since the last size query, so that few transactions need that query. */
+    /** An upper bound on the used size, estimated from the writes since the last size query, so that few transactions need that query. */
     private long maxUsedBytes = Long.MAX_VALUE;
 
     Quota(long quotaBytes) {

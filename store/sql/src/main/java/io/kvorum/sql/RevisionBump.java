@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 record RevisionBump(SeenChange seen) implements BatchTransaction.Work<Long> {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionBump.class);
-    /** Large, because other servers may have seen higher revisions than this one. */
+    /** The number of revisions to skip. It is large, because other servers may have seen higher revisions than this server. */
     private static final long DISTANCE = 1_000_000;
 
     /** @return the resulting newest revision */

@@ -178,8 +178,8 @@ public final class SqlStore implements Store {
     }
 
     /**
-     * Checks for a change that clients saw before this server started. If it is missing, an older copy of the database was restored: the
-     * revision is then bumped far past it and the history is compacted, so that clients relist.
+     * Checks that the database contains a change that clients saw before this server started. If the change is missing, an older copy of
+     * the database was restored: the revision is then bumped far past that change and the history is compacted, so that clients relist.
      */
     public void goOnBehind(SeenChange seen) {
         writer.write(new RevisionBump(seen));

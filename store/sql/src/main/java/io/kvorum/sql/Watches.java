@@ -18,8 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers new revisions to watchers. Each reads at its own pace, from memory or, if it lags, from the table, and is woken only by
- * changes in its range. Never waits for a watcher.
+ * Delivers new revisions to watchers. Each watcher reads at its own pace, from memory or, if it lags, from the table, and is woken only
+ * by changes in its range. Publishing never waits for a watcher.
  */
 final class Watches {
     private static final long MAX_BYTES_A_BATCH = 1 << 20;
@@ -38,7 +38,7 @@ final class Watches {
 
     /** The history that is no longer in memory. */
     interface History {
-        /** Reads whole revisions after one revision, up to at most another. */
+        /** Reads the events of whole revisions after {@code behind}, up to at most {@code upTo}. */
         RecentEvents.Stretch read(KeyRange range, long behind, long upTo);
 
         long compacted();
@@ -125,7 +125,7 @@ final class Watches {
             this.hasNews = next <= newest;
         }
 
-        /** Signals possible events between two revisions. The watch may start between them. */
+        /** Signals that there may be events between the two revisions. The watch's start revision may lie between them. */
         private void wake(long first, long last) {
             if (!hasNews && next <= last) {
                 next = Math.max(next, first);
@@ -192,7 +192,10 @@ final class Watches {
             }
         }
 
-        /** A watch that starts at a future revision reports no progress yet, because that would move the client backwards. */
+        /**
+         * Returns true if a progress notification is due. A watch that starts at a future revision reports no progress yet, because an
+         * earlier revision would move the client backwards.
+         */
         private boolean owesProgress() {
             return wantsProgress && newest >= reported;
         }

@@ -29,7 +29,7 @@ final class Writer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
     private static final int MAX_AT_ONCE = 256;
     private static final int MANY = 16;
-    /** The wait for more writes, as a fraction of the last transaction's duration. */
+    /** The last transaction's duration is divided by this number to get the time to wait for more writes. */
     private static final int TIMEOUT = 8;
 
     private final Dialect dialect;
@@ -53,7 +53,7 @@ final class Writer implements AutoCloseable {
     /** True if the table may contain rows that this server has not seen. */
     private boolean isUnsure;
 
-    /** A new connection may lead to a restored database or to a replica that lagged. */
+    /** True from a reconnect until the next commit. A new connection may lead to a restored database or to a replica that lagged. */
     private boolean hasReconnected;
 
     /** @param table has a connection without auto-commit; the writer closes it */
@@ -161,7 +161,11 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** With many clients, half of them write while the disk syncs the other half. With few, saving a sync is worth more. */
+    /**
+     * Returns the maximum number of writes in one transaction. With many clients on an unshared database, a transaction takes half of
+     * them, so that one half writes while the other half's writes are synced. With few clients, it takes all of them, because avoiding a
+     * sync gains more.
+     */
     private int share(int clients) {
         return clients < MANY || dialect.isShared() ? MAX_AT_ONCE : Math.min(MAX_AT_ONCE, (clients + 1) / 2);
     }
@@ -191,7 +195,8 @@ final class Writer implements AutoCloseable {
         KineTable now = table;
         if (now == null) {
             now = new KineTable(dialect.connect(), dialect);
-            // first, so that a failure closes it: SQLite's driver takes the write lock immediately
+            // assigned first, so that a failure closes the connection: SQLite's driver takes the write lock
+            // immediately
             table = now;
             hasReconnected = true;
             now.connection().setAutoCommit(false);
@@ -224,13 +229,13 @@ final class Writer implements AutoCloseable {
             hasReconnected = false;
             newest = turn.newest();
             compacted = turn.compacted();
-            // the data that it read may come from a commit that was not synced
+            // the data that the transaction read may come from a commit that was not synced
             boolean mustSync = now.takeWritten() || mustLook;
             commits.add(new Commits.Commit(turn, mustSync, group), !dialect.isShared() && !queue.isEmpty());
         }
     }
 
-    /** Before any client's write can reuse a revision. */
+    /** Skips the revisions that a restored database has lost, before any client's write can reuse one of them. */
     private void skipLostRevisions(BatchTransaction turn) throws SQLException {
         Optional<SeenChange> seen = feed.lastSeen();
         if (seen.isPresent()) {
@@ -256,7 +261,8 @@ final class Writer implements AutoCloseable {
         } catch (SQLException e) {
             return switch (dialect.failure(e)) {
                 case FULL, CONFLICT -> throw e;
-                // SQLite's driver also starts the next transaction here, and only that may have failed to get the lock
+                // the commit may have succeeded: SQLite's driver also starts the next transaction here, and only that
+                // step may have failed to get the lock
                 case LOCKED, DAMAGED, AWAY, OTHER -> {
                     isUnsure = true;
                     database.rejection(e);

@@ -145,7 +145,7 @@ class ChangeFeedTest implements StoreCalls {
     }
 
     @Test
-    void watchThatStartsAheadOfThisServerMissesNothing() throws Exception {
+    void watchFromARevisionThatThisServerHasNotReachedMissesNoEvents() throws Exception {
         ChangeFeed feed = feedThatSaw(put("k/gone", "1"));
         delete("k/gone");
         Revision seenElsewhere = put("k/kept", "1");

@@ -83,7 +83,7 @@ class CompactionSweepTest {
     }
 
     @Test
-    void readsAreUnchangedWhereverTheSweepOfOldRowsStops() throws SQLException {
+    void readsAreUnchangedWhereverTheDeletionOfCompactedRowsStops() throws SQLException {
         writeHistory();
         List<Row> before = standing();
         CompactedRows rows = CompactedRows.next(table);
@@ -96,7 +96,7 @@ class CompactionSweepTest {
     }
 
     @Test
-    void interruptedSweepRestartsAndLeavesNothing() throws SQLException {
+    void interruptedDeletionOfCompactedRowsRestartsAndCompletes() throws SQLException {
         writeHistory();
         CompactedRows rows = CompactedRows.next(table);
         int _ = turn().sweep(fence, rows, 0, rows.ids().size() / 2);

@@ -38,7 +38,7 @@ class KineTest {
     }
 
     @Test
-    void sqlite() throws Exception {
+    void kineAndKvorumTakeOverEachOthersSqliteDatabase() throws Exception {
         Path file = kine.directory().resolve("state.db");
         handOverAndBack(endpoint(file), new Datastore.Sqlite(file, Map.of()));
     }
@@ -48,7 +48,7 @@ class KineTest {
     }
 
     @Test
-    void sqliteOfAServerThatWasKilled() throws Exception {
+    void kineTakesOverTheSqliteDatabaseOfAKilledServer() throws Exception {
         Path running = kine.directory().resolve("running.db");
         Path left = kine.directory().resolve("state.db");
         long newest;
@@ -69,7 +69,7 @@ class KineTest {
     }
 
     @Test
-    void postgres() throws Exception {
+    void kineAndKvorumTakeOverEachOthersPostgresDatabase() throws Exception {
         try (PostgresServer server = PostgresServer.started()) {
             Datastore.PostgreSql database = server.nextDatabase();
             handOverAndBack(database.endpoint().text() + "?sslmode=disable", database);
@@ -77,7 +77,7 @@ class KineTest {
     }
 
     @Test
-    void mySql() throws Exception {
+    void kineAndKvorumTakeOverEachOthersMySqlDatabase() throws Exception {
         try (MySqlServer server = MySqlServer.started()) {
             Datastore.MySql database = server.nextDatabase();
             handOverAndBack(database.endpoint().text(), database);

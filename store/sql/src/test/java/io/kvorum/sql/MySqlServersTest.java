@@ -106,7 +106,7 @@ class MySqlServersTest extends SharedDatabase {
     }
 
     @Test
-    void otherParametersAreSessionVariables() throws Exception {
+    void otherEndpointParametersBecomeSessionVariables() throws Exception {
         try (Connection connection = withParameters("parseTime=true&time_zone=%27%2B02%3A00%27")
                         .connect();
                 Statement statement = connection.createStatement();

@@ -78,7 +78,7 @@ class PostgresParametersTest {
     }
 
     @Test
-    void otherParametersAreSessionSettings() throws SQLException {
+    void otherEndpointParametersBecomeSessionSettings() throws SQLException {
         assertThat(run(
                         prepared("settings?work_mem=8%20MB&options=-c%20geqo%3Doff"),
                         "SELECT current_setting('work_mem') || current_setting('geqo')"))

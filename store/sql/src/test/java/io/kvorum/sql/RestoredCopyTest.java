@@ -45,7 +45,7 @@ class RestoredCopyTest implements StoreCalls {
     }
 
     @Test
-    void revisionsContinueAfterThoseThatClientsHaveSeen() throws Exception {
+    void newRevisionsAreHigherThanAnyThatClientsHaveSeen() throws Exception {
         Path file = Datastore.defaultIn(directory).file();
         put("a", "kept");
         store.close();

@@ -193,7 +193,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void writeIsAppliedOnceWhenAnotherProcessLocksTheDatabaseAfterIt() throws Exception {
+    void writeIsAppliedOnceWhenAnotherProcessLocksTheDatabaseAfterTheWrite() throws Exception {
         ContendedFile contended = new ContendedFile(file);
         store = SqlStore.open(contended, SqlSettings.DEFAULT, InstantSource.system());
         try (WatchStream watch = watch("a", 0)) {

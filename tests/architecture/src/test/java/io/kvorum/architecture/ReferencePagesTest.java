@@ -51,7 +51,7 @@ class ReferencePagesTest {
     private static final List<TextFile> SOURCES = Repository.productSources();
 
     @Test
-    void portsAreCurrent() throws IOException {
+    void portReferenceIsUpToDate() throws IOException {
         List<String> ports = matches(PORT)
                 .map(Integer::valueOf)
                 .distinct()
@@ -64,7 +64,7 @@ class ReferencePagesTest {
     }
 
     @Test
-    void pathsAreCurrent() throws IOException, ReflectiveOperationException {
+    void pathReferenceIsUpToDate() throws IOException, ReflectiveOperationException {
         SortedSet<String> paths = matches(ABSOLUTE_PATH).collect(Collectors.toCollection(TreeSet::new));
         matches(SERVER_PATH).forEach(path -> paths.add(DATA + "/server/" + path));
         for (Method method : NodePaths.class.getMethods()) {
@@ -78,7 +78,7 @@ class ReferencePagesTest {
     }
 
     @Test
-    void metricsAreCurrent() throws IOException {
+    void metricReferenceIsUpToDate() throws IOException {
         SortedMap<String, String> rows = new TreeMap<>();
         ENDPOINTS.forEach((directory, endpoint) -> SOURCES.stream()
                 .filter(file -> file.path().startsWith(directory))

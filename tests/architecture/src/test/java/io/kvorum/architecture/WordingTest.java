@@ -35,7 +35,7 @@ class WordingTest {
     }
 
     @Test
-    void theGuardFindsWordsButNotFlags() {
+    void wordingCheckFindsBannedWordsButIgnoresFlags() {
         assertThat(findings(NONSTANDARD, "page", "Open the folder anew. Set --etcd-s3-folder to the S3 folder."))
                 .containsExactly("page: folder", "page: anew");
     }

@@ -83,7 +83,7 @@ class WorkloadFieldsTest {
     }
 
     @Test
-    void thePageIsCurrent() throws IOException {
+    void workloadFieldsPageIsUpToDate() throws IOException {
         StringBuilder page = new StringBuilder(INTRODUCTION);
         effects.forEach((field, effect) -> page.append("| %s` | %s |\n".formatted(field.replace(".", " | `"), effect)));
 

@@ -103,12 +103,12 @@ class ApiInputFuzzTest {
     }
 
     @Test
-    void json() throws Exception {
+    void fuzzedJsonIsAcceptedOrRejectedWithAStatus() throws Exception {
         new Fuzzer(Fuzzer.texts(POD), JSON_TOKENS).run(5000, creating(Encoding.JSON));
     }
 
     @Test
-    void yaml() throws Exception {
+    void fuzzedYamlIsAcceptedOrRejectedWithAStatus() throws Exception {
         String yaml = """
                 apiVersion: v1
                 kind: Pod
@@ -158,7 +158,7 @@ class ApiInputFuzzTest {
 
     /** Repeated, because compiled methods have other frame sizes. */
     @Test
-    void deepestYamlFitsTheStack() {
+    void deeplyNestedYamlIsRejectedWithoutAStackOverflow() {
         byte[] deep = ("{a: ".repeat(513) + "}".repeat(513)).getBytes(StandardCharsets.UTF_8);
         Fuzzer.Parser parser = creating(Encoding.YAML);
 
@@ -171,12 +171,12 @@ class ApiInputFuzzTest {
     }
 
     @Test
-    void protobuf() throws Exception {
+    void fuzzedProtobufIsAcceptedOrRejectedWithAStatus() throws Exception {
         new Fuzzer(List.of(ProtobufCodec.builtIn().encode(pod()))).run(5000, creating(Encoding.PROTOBUF));
     }
 
     @Test
-    void jsonPatch() throws Exception {
+    void fuzzedJsonPatchIsAcceptedOrRejectedWithAStatus() throws Exception {
         String patch = """
                 [{"op":"test","path":"/metadata/name","value":"web"},{"op":"add","path":"/spec/containers/0/args/-","value":"c"},
                  {"op":"copy","from":"/spec","path":"/spec/copy"},{"op":"move","from":"/spec/copy","path":"/spec/a~1b"},
@@ -189,7 +189,7 @@ class ApiInputFuzzTest {
     }
 
     @Test
-    void mergePatch() throws Exception {
+    void fuzzedMergePatchIsAcceptedOrRejectedWithAStatus() throws Exception {
         new Fuzzer(
                         Fuzzer.texts(
                                 "{\"metadata\":{\"labels\":{\"app\":null,\"a\":\"b\"}},\"spec\":{\"volumes\":[]}}"),
@@ -198,7 +198,7 @@ class ApiInputFuzzTest {
     }
 
     @Test
-    void strategicMergePatch() throws Exception {
+    void fuzzedStrategicMergePatchIsAcceptedOrRejectedWithAStatus() throws Exception {
         String patch = """
                 {"metadata":{"$deleteFromPrimitiveList/finalizers":["a.b/c"],"labels":{"$patch":"replace","a":"b"}},
                  "spec":{"$setElementOrder/containers":[{"name":"d"},{"name":"c"}],
@@ -209,7 +209,7 @@ class ApiInputFuzzTest {
     }
 
     @Test
-    void selectors() throws Exception {
+    void fuzzedSelectorsAreAcceptedOrRejectedWithAStatus() throws Exception {
         FieldLabels fields = KINDS.of(PODS).selectableFields();
         String[] tokens = {
             "(", ")", ",", "!", "=", "!=", " in ", " notin ", "\\", "<", ">", " ", "/", "99999999999999999999"

@@ -74,7 +74,7 @@ public final class AdmissionChain implements Admission {
         return new AdmissionChain(Stream.concat(plugins.stream(), last.stream()).toList());
     }
 
-    /** Returns this chain with metrics for it and for each plugin. */
+    /** Returns a copy of this chain that records metrics for the whole chain and for each plugin. */
     public Admission measuredBy(AdmissionMetrics metrics) {
         return new MeasuredAdmission(plugins, metrics);
     }

@@ -47,7 +47,7 @@ public final class AdmissionMetrics {
         return plugins.computeIfAbsent(name, _ -> new Timer());
     }
 
-    /** The series of the chain or of one plugin. */
+    /** The metric series of the whole chain or of one plugin. */
     static final class Timer {
         private final Map<Operation, Results> mutating = results();
         private final Map<Operation, Results> validating = results();

@@ -50,7 +50,7 @@ public final class AggregatedApi implements AutoCloseable {
         }
     }
 
-    /** Has no Retry-After, because client-go would silently wait and retry. */
+    /** Returns the error for an unavailable APIService. The error has no Retry-After, because client-go would silently wait and retry. */
     static ApiException unavailable(String apiService, String reason) {
         return ApiException.unavailable("APIService %s is not available: %s".formatted(apiService, reason), 0);
     }

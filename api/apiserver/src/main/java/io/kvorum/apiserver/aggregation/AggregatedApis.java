@@ -85,7 +85,8 @@ public final class AggregatedApis implements AutoCloseable {
     }
 
     /**
-     * Returns the API of a path or of its OpenAPI document; empty if this server serves it.
+     * Returns the aggregated API that serves the path, which may be the path of the API's OpenAPI document; empty if this server serves
+     * the path.
      *
      * @throws ApiException 503 while APIServices are loading, because clients would conclude from a 404 that the objects are deleted
      */
@@ -112,17 +113,17 @@ public final class AggregatedApis implements AutoCloseable {
         return Optional.of(found);
     }
 
-    /** Returns their discovery entries. */
+    /** Returns the discovery entries of the aggregated APIs. */
     public List<RemoteVersion> versions() {
         return documents().map(RemoteDocuments::version).toList();
     }
 
-    /** Returns their OpenAPI v2 schemas. */
+    /** Returns the OpenAPI v2 schemas of the aggregated APIs. */
     public List<RemoteSchemas> schemas() {
         return documents().flatMap(each -> each.schemas().stream()).toList();
     }
 
-    /** Returns the URLs of their OpenAPI v3 documents, by path without the leading slash. */
+    /** Returns the URLs of the aggregated APIs' OpenAPI v3 documents, by path without the leading slash. */
     public SortedMap<String, String> openApiV3() {
         SortedMap<String, String> urls = new TreeMap<>();
         documents()

@@ -14,7 +14,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Reports the Available condition of each existing APIService under upstream's metric names. One thread updates it; any can scrape. */
 final class AvailabilityMetrics implements ClusterObjects.Listener {
-    /** Clients can write any reason. Beyond this many for one APIService, new ones count as {@code Other}. */
+    /**
+     * The maximum number of distinct reasons for one APIService, because clients can write any reason. Further reasons count as {@code
+     * Other}.
+     */
     private static final int MAX_REASONS = 10;
 
     /** @param outages the number of changes to unavailable, by reason */
@@ -47,7 +50,7 @@ final class AvailabilityMetrics implements ClusterObjects.Listener {
         services.keySet().retainAll(names);
     }
 
-    /** An APIService has no series until its availability has been checked. */
+    /** Updates the series of a changed APIService. An APIService has no series until its availability has been checked. */
     @Override
     public void changed(ObjectNode service) {
         for (JsonNode condition : service.path("status").path("conditions")) {

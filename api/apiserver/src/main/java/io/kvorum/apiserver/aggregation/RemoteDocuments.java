@@ -52,12 +52,12 @@ final class RemoteDocuments implements AutoCloseable {
         return groupVersion.path();
     }
 
-    /** Returns the discovery entry with its freshness; it has no resources if the server never responded. */
+    /** Returns the API's discovery entry with its freshness. The entry has no resources if the API's server never responded. */
     RemoteVersion version() {
         return version;
     }
 
-    /** Returns the URL of its OpenAPI v3 document; empty if it has none. */
+    /** Returns the URL of the API's OpenAPI v3 document; empty if the API has no such document. */
     Optional<String> openApiV3() {
         return openApiV3;
     }

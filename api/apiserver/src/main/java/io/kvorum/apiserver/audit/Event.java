@@ -17,7 +17,8 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An audit event whose bodies are not decoded yet. The log's thread decodes them, so that no request waits for it.
+ * An audit event whose request and response bodies are not decoded yet. The audit log's thread decodes the bodies, so that no request
+ * waits for the decoding.
  *
  * @param tree owned by the thread that writes the event
  */

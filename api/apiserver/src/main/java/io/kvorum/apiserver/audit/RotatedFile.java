@@ -102,7 +102,7 @@ final class RotatedFile extends OutputStream {
         for (Instant next = clock.instant(); Files.exists(aside); next = next.plusMillis(1)) {
             aside = named(next);
         }
-        // An administrator may have deleted it to free space.
+        // An administrator may have deleted the log file to free disk space.
         if (Files.exists(file)) {
             Files.move(file, aside);
         }
@@ -125,7 +125,7 @@ final class RotatedFile extends OutputStream {
         return dot < 0 ? "" : name.substring(dot);
     }
 
-    /** Runs in the background, so that logging does not wait. */
+    /** Deletes and compresses old backups in the background, so that logging does not wait. */
     private void tidyAside() {
         Instant now = clock.instant();
         Thread.ofPlatform().daemon().name("audit-log-rotation").start(() -> {

@@ -28,7 +28,7 @@ final class ClientCertificates {
         this.verified = new ExpiringCache<>(clock);
     }
 
-    /** Empty for a chain that no client CA signed. */
+    /** Returns the caller that the certificate chain identifies; empty for a chain that no client CA signed. */
     Optional<Caller> caller(List<X509Certificate> chain) {
         X509Certificate leaf = chain.getFirst();
         Optional<Caller> known = verified.find(leaf);

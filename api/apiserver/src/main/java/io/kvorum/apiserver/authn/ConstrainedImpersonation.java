@@ -44,7 +44,10 @@ final class ConstrainedImpersonation {
         };
     }
 
-    /** The groups and extras of nodes and service accounts are implicit. */
+    /**
+     * Returns true if the impersonated identity consists only of a user name. The groups and extras of nodes and service accounts are
+     * implicit.
+     */
     private static boolean isNameAlone(Caller other) {
         return other.groups().isEmpty()
                 && other.uid().isEmpty()

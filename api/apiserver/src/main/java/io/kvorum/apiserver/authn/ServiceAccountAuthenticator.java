@@ -29,7 +29,10 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ServiceAccountAuthenticator implements TokenAuthenticator {
     private static final String EXTRA = "authentication.kubernetes.io/";
     private static final String INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";
-    /** A terminating pod may still make its last requests. */
+    /**
+     * The time for which a token stays valid after the deletion of its bound object, because a terminating pod may still make its last
+     * requests.
+     */
     private static final Duration LEEWAY = Duration.ofSeconds(60);
 
     private final ServiceAccountTokens tokens;

@@ -27,7 +27,7 @@ public final class TokenRequests {
 
     private static final long LEAST_SECONDS = 600;
     private static final long MAX_SECONDS = 1L << 32;
-    /** The default lifetime of projected tokens, by which upstream recognises tokens that old clients may never reload. */
+    /** The default lifetime of projected tokens. Upstream uses this value to recognise tokens that old clients may never reload. */
     private static final long POD_SECONDS = 3607;
 
     private static final Duration EXTENDED = Duration.ofDays(365);

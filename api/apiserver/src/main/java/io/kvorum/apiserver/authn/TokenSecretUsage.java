@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class TokenSecretUsage {
     private static final Logger log = LoggerFactory.getLogger(TokenSecretUsage.class);
     private static final String LAST_USED = "kubernetes.io/legacy-token-last-used";
-    /** With this many writes pending, a use is left for the token's next request to record. */
+    /** The maximum number of pending writes. At this limit, a token's use is not recorded until the next request with that token. */
     private static final int MAX_PENDING = 64;
 
     private final Registry registry;

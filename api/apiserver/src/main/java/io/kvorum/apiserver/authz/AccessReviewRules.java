@@ -21,7 +21,7 @@ final class AccessReviewRules {
     private static final ValidationPath NON_RESOURCE = ValidationPath.of("spec", "nonResourceAttributes");
     private static final List<String> WITH_VALUES = List.of("In", "NotIn");
     private static final List<String> WITHOUT_VALUES = List.of("Exists", "DoesNotExist");
-    /** The server sets or clears the other fields of the metadata. */
+    /** The metadata fields that a client controls. The server sets or clears the other metadata fields. */
     private static final List<String> CLIENT_METADATA = List.of(
             "name", "generateName", "resourceVersion", "labels", "annotations", "ownerReferences", "finalizers");
 

@@ -76,7 +76,10 @@ public final class Authorizer implements AutoCloseable {
         };
     }
 
-    /** A WebSocket starts with GET, but read permission must not be enough to run a command. */
+    /**
+     * Returns true if a GET request for this resource can open a session. A WebSocket starts with GET, but read permission must not be
+     * enough to run a command.
+     */
     private static boolean opensSessionByGet(ToResource to) {
         return to.verb().equals("get") && to.group().isEmpty() && SESSIONS.contains(to.qualified());
     }

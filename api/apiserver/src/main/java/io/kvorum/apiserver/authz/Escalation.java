@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Finds the permissions that a caller would grant without holding them. Thread-safe. */
 public final class Escalation {
-    /** The largest default role, admin, has about 500. */
+    /** The maximum number of permissions in one check. The largest default role, admin, has about 500. */
     public static final int MAX_PERMISSIONS = 100_000;
     /** String comparisons for one check, at worst about a second of CPU time. */
     private static final double MAX_COMPARISONS = 500e6;
@@ -25,7 +25,10 @@ public final class Escalation {
         return permissions <= MAX_PERMISSIONS && permissions * held <= MAX_COMPARISONS;
     }
 
-    /** The wanted permissions, as rules of one verb on one target each, that no own rule covers. They are found on demand. */
+    /**
+     * Returns the wanted permissions that none of the caller's own rules covers. Each result is a rule with one verb and one target. The
+     * stream is computed lazily.
+     */
     public static Stream<PolicyRule> notCovered(List<PolicyRule> own, List<PolicyRule> wanted) {
         return wanted.stream()
                 .flatMap(PolicyRule::atoms)
@@ -46,7 +49,7 @@ public final class Escalation {
         return text.toString();
     }
 
-    /** Joins the verbs of atoms for the same resource. */
+    /** Merges single-verb rules for the same resource into one rule. */
     private static Stream<PolicyRule> merged(List<PolicyRule> atoms) {
         Map<PolicyRule, List<String>> verbs = new LinkedHashMap<>();
         for (PolicyRule atom : atoms) {

@@ -34,7 +34,7 @@ final class NodeGraph implements ClusterObjects.Listener, AutoCloseable {
                         pod.namespace().equals(namespace) && pod.of(resource).contains(name));
     }
 
-    /** Only bound pods matter. */
+    /** Returns true for a pod that is bound to a node; other pods are ignored. */
     @Override
     public boolean needs(Bytes json) {
         byte[] pod = json.toByteArray();

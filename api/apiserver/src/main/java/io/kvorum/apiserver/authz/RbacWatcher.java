@@ -35,7 +35,10 @@ final class RbacWatcher implements AutoCloseable {
     private final List<Following> followings = new ArrayList<>();
     private volatile RbacPolicy policy = build();
 
-    /** Aggregation waits for the next request: a start creates many ClusterRoles, and few requests come between them. */
+    /**
+     * True if the ClusterRoles must be aggregated again. Aggregation waits for the next request, because startup creates many
+     * ClusterRoles with few requests in between.
+     */
     private volatile boolean isStale;
 
     void start(ClusterObjects objects) {

@@ -134,7 +134,7 @@ public final class Bootstrap implements AutoCloseable {
         }
     }
 
-    /** Reads the local replica first, which puts no load on other servers. */
+    /** Recreates bootstrap objects that were deleted. Reads the local replica first, which puts no load on other servers. */
     private void restoreDeleted() {
         List<Entry> kept = new ArrayList<>(BootstrapObjects.namespaces());
         kept.add(BootstrapObjects.service(identity));

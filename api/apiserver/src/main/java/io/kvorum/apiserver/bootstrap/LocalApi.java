@@ -54,7 +54,10 @@ record LocalApi(GroupVersion version, long groupPriority, long versionPriority, 
         return new LocalApi(version, 100, 100, ON_START);
     }
 
-    /** Empty for an APIService that a user manages: one with a Service or without the label. */
+    /**
+     * Reads the managed fields of an APIService. Returns empty if a user manages the APIService: it has a Service or lacks the
+     * management label.
+     */
     static Optional<LocalApi> of(ObjectNode apiService) {
         String management = Tree.text(apiService, "metadata", "labels", MANAGED);
         if (Tree.at(apiService, "spec", "service").isObject()

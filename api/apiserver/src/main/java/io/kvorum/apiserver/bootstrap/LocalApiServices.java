@@ -40,7 +40,10 @@ public final class LocalApiServices implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalApiServices.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration UNTIL_SYNCED = Duration.ofMillis(50);
-    /** Embedded APIs register shortly after the start; until then their APIServices only look obsolete. */
+    /**
+     * The number of rounds after startup in which obsolete APIServices are kept. Embedded APIs register shortly after startup, and until
+     * then their APIServices appear to be obsolete.
+     */
     private static final int STARTUP_ROUNDS = 30;
 
     /** @param managed empty when a user manages the APIService */
@@ -137,7 +140,7 @@ public final class LocalApiServices implements AutoCloseable {
                         WriteOptions.PLAIN));
     }
 
-    /** A failed write is retried in the next round. */
+    /** Runs a write of the named APIService. A failed write is retried in the next round. */
     private static boolean write(String name, Runnable write) {
         try {
             write.run();

@@ -23,7 +23,7 @@ final class ServiceEndpoints {
                 new Entry(KnownResources.ENDPOINT_SLICES, slice(addresses, port)));
     }
 
-    /** Lets clients discover etcd. There is no Service of that name. */
+    /** Returns the Endpoints through which clients discover etcd. There is no Service of the same name. */
     static Entry ofStore(List<String> addresses) {
         return new Entry(KnownResources.ENDPOINTS, endpoints("kube-system", "etcd", addresses, "client", ETCD_PORT));
     }

@@ -12,9 +12,9 @@ public interface ClusterObjects {
     Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name);
 
     /**
-     * Each access to the list decodes the object again.
+     * Lists the objects of a resource. Each access to an element of the list decodes the object again.
      *
-     * @param namespace empty for all
+     * @param namespace empty for all namespaces
      */
     List<ObjectNode> list(GroupVersionResource resource, String namespace);
 
@@ -23,7 +23,7 @@ public interface ClusterObjects {
 
     /** Receives the objects of one kind, from one thread at a time. */
     interface Listener {
-        /** Returns true if it needs changes of the object with this stored JSON. Skipping one saves parsing it. */
+        /** Returns true if the listener needs changes of the object with this stored JSON. A skipped object is not parsed. */
         default boolean needs(Bytes json) {
             return true;
         }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Keeps the trees of the small objects that admission reads for every pod. It is emptied when full. Thread-safe. */
+/** Caches the parsed JSON of the small objects that admission reads for every pod. The cache is emptied when it is full. Thread-safe. */
 final class ParsedObjects {
     private static final int MAX_OBJECTS = 128;
     private static final int MAX_BYTES = 4096;
@@ -30,7 +30,7 @@ final class ParsedObjects {
         this.registry = registry;
     }
 
-    /** The result may be shared. */
+    /** Returns the parsed object, which may be shared with other callers. */
     ObjectNode tree(ResourceType type, StoredObject object) {
         if (!KEPT.contains(type.id()) || object.value().length() > MAX_BYTES) {
             return registry.tree(type, object);

@@ -33,7 +33,7 @@ final class HealthAliases {
 
     private HealthAliases() {}
 
-    /** Returns any other name unchanged. */
+    /** Returns the name of the check that covers a kube-apiserver check. Returns any other name unchanged. */
     static String resolve(String name) {
         String hook = name.startsWith(HOOK) ? name.substring(HOOK.length()) : "";
         if (INFORMER_HOOKS.contains(hook)) {

@@ -142,7 +142,7 @@ public final class NonResourceHandler {
         }
     }
 
-    /** Newer clients request aggregated discovery, and cache it by ETag. */
+    /** Sends a discovery document. Newer clients request aggregated discovery, and cache it by ETag. */
     private void discovery(Exchange exchange, ObjectNode plain, boolean isCore) throws IOException {
         exchange.responseHeaders().set("Vary", "Accept");
         Optional<String> aggregated = AggregatedRequest.wantedVersion(exchange);

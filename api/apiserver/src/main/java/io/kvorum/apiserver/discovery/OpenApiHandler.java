@@ -60,7 +60,7 @@ final class OpenApiHandler {
         return index;
     }
 
-    /** Go clients accept only protobuf here. */
+    /** Serves {@code /openapi/v2}, for which Go clients accept only protobuf. */
     private void showV2(Exchange exchange) throws IOException {
         String accept = String.join(",", exchange.requestHeaders().all("Accept"));
         if (accept.contains(OpenApiV2.PROTOBUF_ASKED) || accept.contains(OpenApiV2.PROTOBUF_ANSWERED)) {

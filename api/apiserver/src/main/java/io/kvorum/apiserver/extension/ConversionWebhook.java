@@ -31,7 +31,7 @@ final class ConversionWebhook implements ObjectConverter {
         return WebhookAddress.of(Tree.at(definition.conversion(), "webhook", "clientConfig"));
     }
 
-    /** Returns the first ConversionReview version that both sides support. */
+    /** Returns the first ConversionReview version that both the webhook and this server support. */
     private String reviewVersion() {
         return Tree.texts(definition.conversion(), "webhook", "conversionReviewVersions").stream()
                 .filter(List.of("v1", "v1beta1")::contains)

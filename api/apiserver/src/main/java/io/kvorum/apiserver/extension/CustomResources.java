@@ -49,7 +49,7 @@ public final class CustomResources implements AutoCloseable {
     private final WebhookCalls converters;
     private final RegexCache patterns = new RegexCache();
     private final Map<String, ObjectNode> definitions = new TreeMap<>();
-    /** Capacity one: it only signals that something changed. */
+    /** Signals that something changed, so a capacity of one is enough. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
 
     /** Compiled definitions by revision. Used only by the worker. */

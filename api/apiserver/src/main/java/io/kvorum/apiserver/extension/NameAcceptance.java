@@ -35,7 +35,7 @@ record NameAcceptance(Definition definition, Optional<Conflict> conflict) {
         }
     }
 
-    /** Results by definition. Accepted names stay accepted; among new definitions with the same name, the oldest wins. */
+    /** Returns the result for each definition. Accepted names stay accepted; among new definitions with the same name, the oldest wins. */
     static Map<String, NameAcceptance> of(List<Definition> definitions) {
         Map<String, NameAcceptance> acceptances = new HashMap<>();
         Set<Taken> taken = new HashSet<>();

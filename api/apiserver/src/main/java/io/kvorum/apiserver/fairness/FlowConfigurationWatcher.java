@@ -48,7 +48,7 @@ final class FlowConfigurationWatcher implements AutoCloseable {
         uponChange.run();
     }
 
-    /** Each kind has its own thread that calls here; both share the feed's lock. */
+    /** Receives the changes of one kind, on that kind's own thread. Both listeners synchronize on the enclosing watcher. */
     private final class Keeper implements ClusterObjects.Listener {
         private final Map<String, ObjectNode> target;
 

@@ -29,18 +29,19 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Creates the default FlowSchemas and PriorityLevelConfigurations, restores their specs unless an administrator manages them, and
- * reports in each FlowSchema's status whether its level exists. Runs on its own virtual thread on every API server; all write the same.
+ * reports in each FlowSchema's status whether its priority level exists. Runs on its own virtual thread on every API server; all servers
+ * write the same values.
  */
 final class FlowControlReconciler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FlowControlReconciler.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofSeconds(5);
-    /** Rate-limits the writes of servers of two releases that want different specs. */
+    /** The minimum pause between reconciliations. It limits the write rate when servers of two releases have different default specs. */
     private static final Duration LEAST_PAUSE = Duration.ofSeconds(1);
 
     private final Registry registry;
     private final InstantSource clock;
-    /** Capacity one: it only signals that something changed. */
+    /** Signals that something changed, so a capacity of one is enough. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
 
     private final Thread worker = Thread.ofVirtual().name("flow-control-upkeep").unstarted(this::run);
@@ -109,7 +110,7 @@ final class FlowControlReconciler implements AutoCloseable {
                 .forEach(each -> registry.delete(path(type, each), DeleteOptions.PLAIN, WriteOptions.PLAIN));
     }
 
-    /** Reads the local replica, so that an idle loop puts no load on other servers. */
+    /** Returns the stored objects of a type from the local replica, so that an idle loop puts no load on other servers. */
     private Map<String, ObjectNode> stored(ResourceType type) {
         Map<String, ObjectNode> stored = new LinkedHashMap<>();
         registry.list(type, ListOptions.ALL.at("0", "")).items().forEach(item -> {
@@ -145,7 +146,10 @@ final class FlowControlReconciler implements AutoCloseable {
         return next;
     }
 
-    /** An object without the annotation is managed until its spec is changed. */
+    /**
+     * Returns true if the API servers manage the object's spec. An object without the auto-update annotation is managed until its spec
+     * is changed.
+     */
     private static boolean isOurs(ObjectNode object) {
         return StandardFlowControl.isMandatory(Fields.name(object))
                 || switch (autoUpdate(object)) {

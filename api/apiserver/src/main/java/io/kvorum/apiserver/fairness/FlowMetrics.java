@@ -14,7 +14,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Counts dispatched, queued and rejected requests under upstream's metric names. The series of a FlowSchema end with it. Thread-safe. */
+/**
+ * Counts dispatched, queued and rejected requests under upstream's metric names. The series of a FlowSchema are removed when the
+ * FlowSchema is deleted. Thread-safe.
+ */
 final class FlowMetrics {
     private static final List<String> READING = List.of("get", "list", "watch", "head", "options");
     private static final List<String> LABELS = List.of("priority_level", "flow_schema");

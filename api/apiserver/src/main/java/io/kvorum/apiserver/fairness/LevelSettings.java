@@ -9,10 +9,10 @@ import tools.jackson.databind.node.ObjectNode;
  * A parsed PriorityLevelConfiguration. Immutable.
  *
  * @param uid empty while the object has not been stored yet
- * @param isExempt whether its requests are never queued
- * @param shares of the server's seats, relative to the other levels
- * @param lendablePercent of its seats that other levels may borrow
- * @param borrowingPercent of its seats that it may borrow in addition; negative for no limit
+ * @param isExempt whether the level's requests are never queued
+ * @param shares the level's share of the server's seats, relative to the other levels
+ * @param lendablePercent the percentage of the level's seats that other levels may borrow
+ * @param borrowingPercent the additional seats that the level may borrow, as a percentage of its own seats; negative for no limit
  * @param maxWaiting maximum queued requests; 0 for no queue
  * @param maxWaitingPerFlow maximum queued requests of one flow
  */

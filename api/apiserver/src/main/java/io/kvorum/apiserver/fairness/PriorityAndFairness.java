@@ -82,7 +82,10 @@ public final class PriorityAndFairness implements AutoCloseable {
         return place;
     }
 
-    /** Sends UIDs, not names, because the client may not be allowed to read the objects. */
+    /**
+     * Tells the client which FlowSchema and priority level matched. Sends their UIDs, not their names, because the client may not be
+     * allowed to read these objects.
+     */
     private static void tell(ObservedExchange exchange, FlowConfiguration.Match match) {
         if (!match.schema().uid().isEmpty()) {
             exchange.responseHeaders()

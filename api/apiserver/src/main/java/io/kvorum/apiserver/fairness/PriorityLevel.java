@@ -79,7 +79,7 @@ final class PriorityLevel {
         return next != null && hasSpace(next.seats(), free);
     }
 
-    /** Returns the used fraction of its share. The level with the lowest is served first. */
+    /** Returns the fraction of this level's share that is in use. The level with the lowest fraction is served first. */
     double use() {
         return nominal == 0 ? inUse : (double) inUse / nominal;
     }

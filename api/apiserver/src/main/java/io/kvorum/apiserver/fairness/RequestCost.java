@@ -4,7 +4,7 @@ import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.http.QueryParameters;
 import io.kvorum.registry.Registry;
 
-/** Estimates the seats that a request needs. Large lists use much CPU time and take several. Thread-safe. */
+/** Estimates the seats that a request needs. A large list request uses much CPU time and takes several seats. Thread-safe. */
 final class RequestCost {
     private static final int OBJECTS_PER_SEAT = 100;
     private static final int MOST = 10;

@@ -14,9 +14,9 @@ final class RetryAfter {
     private long since;
 
     /**
-     * Counts a rejected request. Clients rejected in one interval, whose length is the Retry-After, return in the next.
+     * Counts a rejected request. Clients that are rejected in one interval retry in the next; an interval is as long as the Retry-After.
      *
-     * @param seats of the level: roughly the slow requests that it serves per second
+     * @param seats the seats of the priority level: roughly the number of slow requests that the level serves per second
      * @param now from {@link System#nanoTime}
      * @return Retry-After in seconds
      */

@@ -82,7 +82,7 @@ final class Seats {
     }
 
     /**
-     * Dequeues the ticket, and dispatches narrower requests that waited behind it.
+     * Dequeues the ticket, and dispatches requests that waited behind it and need fewer seats.
      *
      * @return false if the ticket got its seats meanwhile
      */

@@ -9,7 +9,10 @@ import tools.jackson.databind.node.ObjectNode;
 final class Conditions {
     private Conditions() {}
 
-    /** Returns the condition without reason and message. It keeps its position, and its transition time while its value is the same. */
+    /**
+     * Sets a condition in the status and returns it, without reason and message. An existing condition keeps its position in the list,
+     * and keeps its transition time if its value is unchanged.
+     */
     static ObjectNode set(ObjectNode status, String type, String value, Instant now) {
         ObjectNode condition = Tree.objects(status, "conditions").stream()
                 .filter(each -> Tree.text(each, "type").equals(type))

@@ -32,14 +32,14 @@ import tools.jackson.databind.node.ObjectNode;
 final class Evictions {
     private static final GroupVersionResource BUDGETS =
             new GroupVersionResource("policy", "v1", "poddisruptionbudgets");
-    /** Clients also send it as policy/v1beta1. */
+    /** The Eviction kind, which clients may also send as policy/v1beta1. */
     private static final DecodeTarget EVICTION =
             new DecodeTarget(new GroupVersionKind("policy", "v1", "Eviction"), "io.k8s.api.policy.v1.Eviction", true);
 
     private static final Set<String> PHASES_WITHOUT_BUDGET = Set.of("Succeeded", "Failed", "Pending");
     /** The time that the disruption controller may need to process a changed budget. */
     private static final int COUNTING_SECONDS = 10;
-    /** With Retry-After, client-go retries silently and its caller would not see the error. */
+    /** Omits Retry-After. With that header, client-go retries silently and its caller would not see the error. */
     private static final int NO_RETRY = 0;
 
     private static final int MAX_DISRUPTED_PODS = 2000;
@@ -75,7 +75,7 @@ final class Evictions {
         }
         WriteOptions writing = new WriteOptions(isDryRun, call.term(), WriteAdmission.OPEN);
         registry.update(call.path(), WriteScope.SERVER, current -> marked(call, current, options), writing);
-        // The condition has changed the resourceVersion, so the UID identifies the pod from here on.
+        // Adding the condition changed the pod's resourceVersion, so the UID identifies the pod from here on.
         registry.delete(
                 call.path(),
                 new DeleteOptions(options.graceSeconds(), options.propagation(), Tree.text(pod, "metadata", "uid"), ""),
@@ -83,7 +83,7 @@ final class Evictions {
         answers.status(call, new ApiStatus(201, "", "", null));
     }
 
-    /** The condition lets a Job's podFailurePolicy tell an eviction from a failure. */
+    /** Adds the disruption condition to the pod, so that a Job's podFailurePolicy can distinguish an eviction from a failure. */
     private ObjectNode marked(ResourceRequest call, ObjectNode pod, DeleteOptions options) {
         options.checkPreconditions(call.path(), pod);
         Conditions.set(Tree.ensureObject(pod, "status"), "DisruptionTarget", "True", clock.instant())
@@ -118,7 +118,10 @@ final class Evictions {
         }
     }
 
-    /** A pod that is not ready does not contribute to availability. */
+    /**
+     * Returns true if the pod may be evicted without counting against the budget. A pod that is not ready does not contribute to
+     * availability.
+     */
     private static boolean mayIgnore(ObjectNode budget, ObjectNode pod) {
         boolean isReady = false;
         for (JsonNode condition : Tree.list(pod, "status", "conditions")) {

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes a list response item by item, so that its size does not matter. Used once, by the request's thread. */
+/** Writes a list response item by item, so that the whole response is never held in memory. Used once, by the request's thread. */
 final class ListResponse {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -59,7 +59,8 @@ final class ListResponse {
         String empty =
                 new String(isPretty ? JsonText.pretty(envelope) : JsonText.bytes(envelope), StandardCharsets.UTF_8);
         int itemsAt = empty.lastIndexOf('[') + 1;
-        // Not closed after a failure: the client must see a broken response, not a complete one that is cut short.
+        // The stream is not closed after a failure: the client must see a broken response, not a truncated one that
+        // looks complete.
         OutputStream out = open();
         out.write(empty.substring(0, itemsAt).getBytes(StandardCharsets.UTF_8));
         for (int i = 0; i < items.size(); i++) {

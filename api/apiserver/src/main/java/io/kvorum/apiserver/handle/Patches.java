@@ -39,7 +39,7 @@ final class Patches {
         this.codec = new ObjectCodec(registry.kinds(), Limits.UPSTREAM);
     }
 
-    /** @throws ApiException 415 for a Content-Type that is no patch of this resource */
+    /** @throws ApiException 415 if the Content-Type is not a patch type that this resource supports */
     static boolean isApply(ResourceRequest call) {
         return type(call) == PatchType.APPLY;
     }
@@ -82,7 +82,8 @@ final class Patches {
     private ObjectNode decode(ResourceRequest call, Patch patch, ObjectNode current, DecodeTarget target) {
         ObjectNode patched = patch.applyTo(current);
         if (patch instanceof StrategicMergePatch) {
-            patched.remove(List.of("apiVersion", "kind")); // its target has a type, which it cannot change
+            patched.remove(
+                    List.of("apiVersion", "kind")); // a strategic merge patch cannot change the type of its target
         } else if (!Tree.has(patched, "apiVersion")) {
             throw ApiException.badRequest("the patched object has no apiVersion");
         }
@@ -95,7 +96,7 @@ final class Patches {
         }
     }
 
-    /** The decoder's message without its introduction, which speaks of a whole object. */
+    /** Returns the decoder's error message without its prefix, which refers to a whole object instead of a patch. */
     private static String problem(ApiException failure) {
         return failure.status().message().replaceFirst("^\\S+ in version \\S+ cannot be handled as a \\S+: ", "");
     }
@@ -107,7 +108,10 @@ final class Patches {
         return ApiException.invalid("", "", "", List.of(new Cause("FieldValueInvalid", message, "patch")));
     }
 
-    /** In a patch the UID is a field like any other, whereas in an update it is a precondition. A stale patch remains a conflict. */
+    /**
+     * Checks the name and UID of a patched object. In a patch the UID is an ordinary immutable field, whereas in an update it is a
+     * precondition. A patch with a stale resourceVersion is still rejected as a conflict.
+     */
     private static ObjectNode checked(
             ResourceRequest call, DecodeTarget target, ObjectNode patched, ObjectNode current) {
         call.checkName(patched);
@@ -170,7 +174,7 @@ final class Patches {
         return configuration;
     }
 
-    /** Returns the update that applies a configuration. On an empty object it creates the new one. */
+    /** Returns the update that applies a configuration. Given an empty object, the update returns the object to create. */
     Update apply(ResourceRequest call, ObjectNode configuration) {
         Update applying = registry.applying(
                 call.type(),

@@ -43,7 +43,7 @@ final class ReadHandler {
         answers.object(call, 200, result.object().orElseThrow(() -> call.path().notFound()));
     }
 
-    /** A large object is dropped while the request waits for memory, and read again. */
+    /** Reads the requested object. If the request must wait for memory, a large object is discarded during the wait and then read again. */
     private LookupResult lookUp(ResourceRequest call) {
         LookupResult result = registry.seek(call.path(), call.parameter("resourceVersion"));
         long cost = RequestCosts.ofResponse(

@@ -64,7 +64,7 @@ final class RequestDecoder {
         return whole;
     }
 
-    /** A short body can decode to a large tree. */
+    /** Reserves memory for the decoded tree, because a short body can decode to a large tree. */
     static <T extends JsonNode> T reserved(ResourceRequest call, T tree) {
         call.memory().work().require(RequestCosts.ofTrees(tree, null));
         return tree;
@@ -91,7 +91,7 @@ final class RequestDecoder {
      * @param sent as a DeleteOptions object, for admission
      */
     record Deletion(DeleteOptions options, boolean isDryRun, ObjectNode sent) {
-        /** With {@code orphanDependents: false}, a delete that has to wait is answered with 202. */
+        /** Returns true for {@code orphanDependents: false}. With that option, a delete that has to wait gets status 202. */
         boolean asksForDependents() {
             return !sent.path("orphanDependents").asBoolean(true);
         }
@@ -176,7 +176,10 @@ final class RequestDecoder {
                 "DeleteOptions", "meta.k8s.io", "", List.of(new Cause(reason, message, "propagationPolicy")));
     }
 
-    /** Upstream treats a negative grace period as one second. Zero would not wait for the containers to exit. */
+    /**
+     * Replaces a negative grace period with one second, as upstream does. A grace period of zero would not wait for the containers to
+     * exit.
+     */
     private static long atLeastAMoment(long seconds) {
         return seconds < 0 ? 1 : seconds;
     }

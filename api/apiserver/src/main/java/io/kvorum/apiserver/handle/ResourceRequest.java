@@ -137,7 +137,7 @@ record ResourceRequest(
                 : program.substring(0, Math.min(WriteParameters.MAX_MANAGER_BYTES, program.length()));
     }
 
-    /** Returns the caller's leadership term, if it sent one. Its write fails after that term. */
+    /** Returns the caller's leadership term, if the caller sent one. The caller's write fails once that term has ended. */
     @Nullable
     Long term() {
         String term = header(TERM_HEADER);

@@ -120,7 +120,7 @@ final class ResponseWriter {
         call.exchange().respond(code, contentType(accepted), bytes);
     }
 
-    /** A request for YAML gets JSON, which is valid YAML. */
+    /** Returns the Content-Type of the response. A request for YAML gets JSON, which is valid YAML. */
     private static String contentType(NegotiatedFormat accepted) {
         return accepted.encoding().mediaType();
     }

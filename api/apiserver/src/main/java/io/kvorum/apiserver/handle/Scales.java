@@ -70,7 +70,10 @@ final class Scales {
         answers.tree(call, 200, scale(call, object));
     }
 
-    /** A missing field must not read as zero replicas, for which an autoscaler would stop scaling. */
+    /**
+     * Requires the object to have the replicas field. A missing field must not be read as zero replicas, because an autoscaler would
+     * then stop scaling.
+     */
     private static ObjectNode withReplicas(ResourceRequest call, ObjectNode object) {
         List<String> path = call.kind().scale().wanted();
         if (!Tree.has(object, path.toArray(String[]::new))) {
@@ -85,7 +88,7 @@ final class Scales {
                 call.type(), registry.update(call.path(), WriteScope.OBJECT, update, call.writing(Operation.UPDATE)));
     }
 
-    /** Applies to the object's own replicas field, so that its manager is recorded there. */
+    /** Runs a server-side apply on the parent object's replicas field, so that the field manager is recorded in the parent object. */
     private ObjectNode applied(ResourceRequest call) throws IOException {
         ObjectNode scale = patches.configuration(call, SCALE);
         ObjectNode configuration = Tree.object();

@@ -95,7 +95,10 @@ final class WriteHandler {
         answers.object(call, 200, registry.update(call.path(), part, patch, call.writing(Operation.UPDATE)));
     }
 
-    /** Creates the object if it is missing; if another request creates it first, applies to that one. */
+    /**
+     * Handles a server-side apply, and creates the object if it is missing. If another request creates the object first, the
+     * configuration is applied to that object.
+     */
     private void apply(ResourceRequest call, WriteScope part) throws IOException {
         Update applying = patches.apply(call, patches.configuration(call, DecodeTarget.of(call.type())));
         for (int tries = 1; ; tries++) {

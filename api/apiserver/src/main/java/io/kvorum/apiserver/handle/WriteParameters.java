@@ -78,7 +78,7 @@ final class WriteParameters {
                 field);
     }
 
-    /** @throws ApiException 422 about the options of the request's verb, unless there is no cause */
+    /** @throws ApiException 422 for the options of the request's verb, unless {@code causes} is empty */
     static void reject(ResourceRequest call, List<Cause> causes) {
         if (causes.isEmpty()) {
             return;

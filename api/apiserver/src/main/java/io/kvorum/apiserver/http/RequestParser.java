@@ -92,14 +92,14 @@ public final class RequestParser {
         };
     }
 
-    /** Any value that is not explicitly false requests a watch. */
+    /** Returns true if the query requests a watch. Any value of the {@code watch} parameter that is not explicitly false does so. */
     private static boolean isWatch(QueryParameters query) {
         return query.first("watch")
                 .map(value -> !value.equalsIgnoreCase("false") && !value.equals("0"))
                 .orElse(false);
     }
 
-    /** Keeps a trailing slash, which matters to the proxy's backend. */
+    /** Returns the path after the subresource. Keeps a trailing slash, which matters to the proxy's backend. */
     private static String rest(String path, List<String> parts) {
         String joined = String.join("/", parts);
         return path.endsWith("/") ? joined + "/" : joined;

@@ -23,7 +23,7 @@ public final class RequestTimeout {
         this.limit = limit;
     }
 
-    /** @throws ApiException 400 when the parameter {@code timeout} is no duration */
+    /** @throws ApiException 400 if the parameter {@code timeout} is not a valid duration */
     public static void checkParameter(RequestInfo request, Exchange exchange) {
         String text = exchange.query().first("timeout").orElse("");
         if (!text.isEmpty() && !LongRunning.is(request) && GoDuration.read(text).isEmpty()) {
@@ -40,7 +40,7 @@ public final class RequestTimeout {
         return new Running(timer, wanted(exchange));
     }
 
-    /** A client can request a shorter timeout, as in {@code timeout=10s}. */
+    /** Returns the timeout of the request. A client can request a shorter timeout than the server's, as in {@code timeout=10s}. */
     private Duration wanted(Exchange exchange) {
         return exchange.query()
                 .first("timeout")

@@ -21,7 +21,7 @@ public interface Heap {
 
     long limitBytes();
 
-    /** Includes garbage. */
+    /** Returns the used heap in bytes, including garbage that has not been collected yet. */
     long usedBytes();
 
     void collect();

@@ -40,7 +40,7 @@ final class MemoryPressure {
         return estimatedBytes() > estimateLimitBytes() || isHeapFull();
     }
 
-    /** Only a garbage collection distinguishes live objects from garbage. */
+    /** Returns true if live objects fill the heap. Only a garbage collection distinguishes live objects from garbage. */
     private boolean isHeapFull() {
         long limit = (long) (heap.limitBytes() * MAX_LIVE_SHARE);
         if (heap.usedBytes() <= limit) {

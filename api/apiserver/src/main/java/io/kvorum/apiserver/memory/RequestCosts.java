@@ -7,13 +7,19 @@ import tools.jackson.databind.JsonNode;
 
 /** Estimates the heap that a request needs, for {@link RequestMemory}. Stateless. */
 public final class RequestCosts {
-    /** The body, its strings, the stored value, the Raft entry and the response. */
+    /** The heap bytes per byte of a request body. They cover the body, its strings, the stored value, the Raft entry and the response. */
     private static final int BYTES_PER_BODY_BYTE = 8;
-    /** A node in each of the copies that admission, defaulting and field management make. */
+    /**
+     * The heap bytes per JSON value. They cover one tree node in each of the copies that admission, defaulting and field management
+     * make.
+     */
     private static final int BYTES_PER_VALUE = 300;
-    /** The stored value, its decoded form and the encoded response. */
+    /** The heap bytes per byte of a response. They cover the stored value, its decoded form and the encoded response. */
     private static final int BYTES_PER_SENT_BYTE = 4;
-    /** Measures stored objects too, which an earlier release may have accepted beyond today's limits. */
+    /**
+     * No limits apply, because stored objects are measured too, and an earlier release may have accepted objects that exceed the current
+     * limits.
+     */
     private static final Limits NO_LIMITS = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** A body up to this size needs no reservation. */

@@ -21,7 +21,7 @@ public final class RequestMemory {
     private final Map<String, Long> byUser = new HashMap<>();
     private final AtomicLong usedBytes = new AtomicLong();
 
-    /** @param freeBytes smaller needs are not counted, since priority and fairness limits the number of requests */
+    /** @param freeBytes reservations up to this size are not counted, because API Priority and Fairness limits the number of requests */
     RequestMemory(long totalBytes, long freeBytes, Duration maxWait) {
         this.freeBytes = freeBytes;
         this.totalBytes = totalBytes;
@@ -46,9 +46,9 @@ public final class RequestMemory {
         }
 
         /**
-         * Grows to this size before the memory is allocated.
+         * Grows the reservation to this size. Call it before the memory is allocated.
          *
-         * @throws ApiException 429 when it is not free in time
+         * @throws ApiException 429 if the memory does not become available in time
          */
         public void await(long bytes) {
             if (!grow(bytes, maxWait)) {
@@ -57,10 +57,10 @@ public final class RequestMemory {
         }
 
         /**
-         * Grows to this size after the memory has been allocated. It waits only if the reservation covers a good part of it: waiting
-         * requests must not hold much more than is counted.
+         * Grows the reservation to this size after the memory has been allocated. Waits only if the reservation already covers at least
+         * a quarter of the size, because waiting requests must not hold much more memory than they have reserved.
          *
-         * @throws ApiException 429 when it is not free
+         * @throws ApiException 429 if the memory is not available
          */
         public void require(long bytes) {
             if (!grow(bytes, heldBytes * 4 >= bytes ? maxWait : Duration.ZERO)) {
@@ -68,7 +68,10 @@ public final class RequestMemory {
             }
         }
 
-        /** As {@link #require}, for a caller that can drop what it has allocated and {@link #await}. */
+        /**
+         * Grows the reservation like {@link #require}, but never waits and returns false if the memory is not available. The caller can
+         * then discard what it has allocated and call {@link #await}.
+         */
         public boolean tryGrow(long bytes) {
             return grow(bytes, Duration.ZERO);
         }

@@ -20,12 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Rejects writes that add data under {@link MemoryPressure}, reports that, and shares out {@link RequestMemory}. Thread-safe. */
+/**
+ * Rejects writes that add data under {@link MemoryPressure}, reports the memory pressure, and divides {@link RequestMemory} among
+ * requests. Thread-safe.
+ */
 public final class ServerMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ServerMemory.class);
     private static final Duration REQUEST_WAIT = Duration.ofSeconds(10);
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(5);
-    /** An update may grow an object by so much, as a changed timestamp or field manager does. */
+    /**
+     * The number of bytes by which an update may grow an object under memory pressure, for example with a changed timestamp or field
+     * manager.
+     */
     private static final int TOLERATED_GROWTH_BYTES = 512;
     /** A status up to this size is always accepted, because nodes and pods must keep reporting. */
     private static final int TOLERATED_STATUS_BYTES = 64 << 10;

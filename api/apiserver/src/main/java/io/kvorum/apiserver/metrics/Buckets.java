@@ -25,7 +25,7 @@ public final class Buckets {
         return bounds.length;
     }
 
-    /** Searches linearly, because most values are in the first buckets. */
+    /** Returns the index of the value's bucket. Searches linearly, because most values are in the first buckets. */
     int indexOf(double value) {
         int index = 0;
         while (value > bounds[index]) {

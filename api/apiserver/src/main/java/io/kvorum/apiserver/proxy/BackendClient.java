@@ -46,7 +46,7 @@ final class BackendClient {
         }
     }
 
-    /** A replaced client shuts down after its last connection. */
+    /** Returns the current HTTP client. A replaced client shuts down after its last connection closes. */
     HttpClient http() {
         SSLContext context = tls.get();
         Made known = made;

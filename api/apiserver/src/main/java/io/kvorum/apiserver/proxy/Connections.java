@@ -33,7 +33,7 @@ public final class Connections {
     private static final int CLUSTER_PROXY_SEGMENTS = 5;
 
     private static final int NAMESPACED_PROXY_SEGMENTS = CLUSTER_PROXY_SEGMENTS + 2;
-    /** Routing works on the decoded path, where an encoded slash separates segments too. */
+    /** Matches a plain or an encoded slash. Routing works on the decoded path, where an encoded slash separates segments too. */
     private static final Pattern SEPARATOR = Pattern.compile("/|%2[fF]");
 
     private final boolean allowsLoopbackPods;

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Rewrites the URL attributes of an HTML page as it streams by, holding one start tag at a time. Not thread-safe. */
 final class HtmlLinks extends OutputStream {
-    /** A longer tag, which holds inline data, is passed on unchanged. */
+    /** The maximum size of a tag that is rewritten. A longer tag, which holds inline data, is passed on unchanged. */
     private static final int MAX_TAG_BYTES = 256 * 1024;
 
     private static final Set<String> URL_ATTRIBUTES = Set.of("""
@@ -21,7 +21,7 @@ final class HtmlLinks extends OutputStream {
             iframe.longdesc iframe.src img.longdesc img.src img.usemap input.formaction input.src input.usemap ins.cite
             link.href object.classid object.codebase object.data object.usemap q.cite script.src source.src
             video.poster video.src""".split("\\s"));
-    /** Elements whose content is text, whatever it looks like. */
+    /** Elements whose content is plain text, even if it looks like markup. */
     private static final Set<String> RAW_TEXT =
             Set.of("iframe", "noembed", "noframes", "noscript", "script", "style", "textarea", "title", "xmp");
 
@@ -31,7 +31,7 @@ final class HtmlLinks extends OutputStream {
 
     private final OutputStream out;
     private final ProxyUrls urls;
-    /** One character per byte, which keeps every ASCII-compatible encoding intact. */
+    /** The current tag, with one character per byte, which keeps every ASCII-compatible encoding intact. */
     private final StringBuilder tag = new StringBuilder();
 
     private char quote;

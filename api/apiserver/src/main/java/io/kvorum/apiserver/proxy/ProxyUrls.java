@@ -16,7 +16,7 @@ record ProxyUrls(String prefix, String backend, String apiServer) {
     private static final Pattern ABSOLUTE = Pattern.compile(
             "(?<origin>(?:[A-Za-z][A-Za-z0-9+.-]*:)?//(?<host>[^/?#]*))?+(?<path>/[^?#]*)(?<rest>.*)", Pattern.DOTALL);
 
-    /** Relative URLs and those of other hosts stay unchanged. */
+    /** Rewrites a URL so that it leads through the proxy. Relative URLs and URLs of other hosts stay unchanged. */
     String rewrite(String url) {
         Matcher parts = ABSOLUTE.matcher(url);
         if (!parts.matches()) {

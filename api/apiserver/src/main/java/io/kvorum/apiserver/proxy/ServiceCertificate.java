@@ -35,7 +35,7 @@ final class ServiceCertificate extends X509ExtendedTrustManager {
         }
     }
 
-    /** A wildcard matches the first label. */
+    /** Returns true if this name from the certificate matches the Service's DNS name. A wildcard matches the first label. */
     private boolean covers(String name) {
         return name.equalsIgnoreCase(serverName)
                 || (name.startsWith("*.")

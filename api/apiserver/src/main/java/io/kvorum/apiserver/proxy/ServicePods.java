@@ -26,7 +26,7 @@ public final class ServicePods {
     private final String name;
     private final int port;
     private final ServiceBackends backends;
-    /** Only for existing pods. */
+    /** The last failure of each pod; only existing pods have an entry. */
     private final Map<InetSocketAddress, Failure> failures = new ConcurrentHashMap<>();
 
     /** @param port the Service port, not the target port */

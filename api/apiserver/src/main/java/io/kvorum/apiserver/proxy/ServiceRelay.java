@@ -35,7 +35,10 @@ public final class ServiceRelay {
     private static final int TRIES = 3;
     private static final long MAX_DOCUMENT_BYTES = 16 << 20;
 
-    /** A step that fails before the backend has seen anything of the request, or as a whole. */
+    /**
+     * An attempt to send the request to one backend. If it fails before the backend has received anything, another backend can be tried;
+     * any other failure fails the whole request.
+     */
     @FunctionalInterface
     private interface Step<T> {
         T with(Backend backend) throws IOException;
@@ -163,7 +166,7 @@ public final class ServiceRelay {
                 || failure instanceof SSLException;
     }
 
-    /** Skips pods that have just failed. */
+    /** Returns the addresses of the ready pods to try, without pods that have just failed. */
     private List<InetSocketAddress> candidates() throws UnreachableService {
         try {
             return pods.ready().stream()

@@ -92,7 +92,7 @@ final class UpgradedConnection implements AutoCloseable {
                 .header("Connection", "Upgrade");
     }
 
-    /** Call it after the backend has accepted the upgrade to SPDY. */
+    /** Returns the SPDY connection. Call this method after the backend has accepted the upgrade to SPDY. */
     SpdyConnection speakSpdy() {
         return SpdyConnection.over(in, out, this::close);
     }

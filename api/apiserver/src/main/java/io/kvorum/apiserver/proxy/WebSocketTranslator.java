@@ -81,7 +81,8 @@ final class WebSocketTranslator {
                 }
             }
             caller.sayGoodbye(WebSocket.NORMAL);
-            // Closing while the client still sends would discard the data that it has not read yet.
+            // Closing the connection while the client still sends would discard the data that the client has not read
+            // yet.
             listening.join(LAST_WORDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 
 /** Counts responses by status code. Thread-safe. */
 final class CodeCounts {
-    /** Webhooks and proxied backends choose their own codes. Beyond this many, a new code counts as its class, such as 400. */
+    /**
+     * The maximum number of distinct status codes, because webhooks and proxied backends choose their own codes. Each further code
+     * counts as its class, such as 400.
+     */
     static final int MAX_CODES = 24;
 
     private static final int HIGHEST_CLASS = 600;

@@ -110,7 +110,8 @@ record RequestLabels(
         return "";
     }
 
-    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    // Compares the labels. Implemented explicitly, because a record's generated methods are slow until the JIT has
+    // fully optimized their callers.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof RequestLabels that

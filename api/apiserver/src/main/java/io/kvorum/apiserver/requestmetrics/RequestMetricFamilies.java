@@ -99,7 +99,7 @@ final class RequestMetricFamilies {
         sums.forEach((labels, sum) -> out.call(sum.doubleValue(), labels.toArray(String[]::new)));
     }
 
-    /** No deprecated API that is served has a release for its removal. */
+    /** Reports the deprecated APIs that were requested. None of the served deprecated APIs has a planned removal release. */
     private void deprecated(GaugeWithCallback.Callback out) {
         all.get().stream()
                 .filter(series ->

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds the series of a request's metrics with one lookup. Only a resource, subresource and verb that the server serves become labels, and
- * their series end with the resource. Thread-safe.
+ * Finds the series of a request's metrics with one lookup. Only a resource, subresource and verb that the server serves become labels,
+ * and their series are removed when the resource is removed. Thread-safe.
  */
 public final class RequestMetrics {
     static final String AGGREGATOR = "aggregator";

@@ -58,7 +58,7 @@ public record Arguments(Map<String, String> values) {
         }
     }
 
-    /** Defaults to 0. */
+    /** Returns the argument as a non-negative integer; the default is 0. */
     public int notNegative(String name) {
         int number = number(name, 0);
         if (number < 0) {

@@ -16,13 +16,13 @@ import tools.jackson.databind.node.JsonNodeType;
  * @param place the field path, for messages
  */
 public record Section(JsonNode node, ValidationPath place, ValidationErrors problems) {
-    /** Reports all other fields as unknown; they are misspelt or from another release. */
+    /** Reports all fields other than the given ones as unknown; such fields are misspelt or from another release. */
     public Section with(String... fields) {
         beside(fields).forEach(other -> problems.forbidden(other, "unknown field"));
         return this;
     }
 
-    /** Returns the paths of all other fields. */
+    /** Returns the paths of all fields other than the given ones. */
     public List<ValidationPath> beside(String... fields) {
         if (!node.isObject()) {
             wrongType(place, node, "an object");

@@ -86,8 +86,8 @@ public final class WatchResponder {
     }
 
     /**
-     * A watch from a future resourceVersion stays open without events until this server reaches it. One that requests initial events
-     * times out, as a list does.
+     * Waits for the watch to start. A watch from a future resourceVersion stays open without events until this server reaches that
+     * version. If such a watch requests initial events, it times out, as a list does.
      */
     private void awaitWatch(
             ResourceType type,
@@ -107,7 +107,10 @@ public final class WatchResponder {
         }
     }
 
-    /** A server that stops or is overloaded sends no error, so that the client resumes from where it is. */
+    /**
+     * Ends the watch after a failure. A server that stops or is overloaded sends no error event, so that the client resumes from its
+     * last resourceVersion.
+     */
     private static void fail(EventStream out, ApiException failure) throws IOException {
         if (failure.status().code() != 503 && failure.status().code() != 429) {
             out.error(failure.status());
@@ -181,7 +184,10 @@ public final class WatchResponder {
             }
         }
 
-        /** An event is read, and converted, before its first byte is written: a failure can still be reported as an event. */
+        /**
+         * Writes the events. Each event is read and converted before its first byte is written, so that a failure can still be reported
+         * as an error event.
+         */
         private void writeAll(List<WatchEvent> events) throws IOException {
             if (events.isEmpty()) {
                 return;

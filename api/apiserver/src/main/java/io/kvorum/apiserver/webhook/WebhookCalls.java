@@ -19,7 +19,7 @@ public final class WebhookCalls implements AutoCloseable {
     private final ServiceBackends services;
     private final RandomGenerator chance;
     private final Map<WebhookAddress, WebhookClient> clients = new ConcurrentHashMap<>();
-    /** Its thread starts with the first call. */
+    /** Enforces the timeouts of calls. The executor's thread starts with the first call. */
     private final ScheduledThreadPoolExecutor alarms = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("webhook-deadlines").factory());
 
@@ -62,7 +62,7 @@ public final class WebhookCalls implements AutoCloseable {
         throw new WebhookFailure("the response of %s is not a JSON object".formatted(address.url(timeout)));
     }
 
-    /** Closes the connections to all other webhooks. */
+    /** Closes the connections to all webhooks other than the given ones. */
     public void retain(Set<WebhookAddress> used) {
         clients.entrySet().removeIf(each -> {
             boolean isLeft = !used.contains(each.getKey());

@@ -53,7 +53,7 @@ final class WebhookClient implements AutoCloseable {
     private final ScheduledExecutorService alarms;
     private final SSLSocketFactory tls;
     private final Semaphore places = new Semaphore(MAX_CALLS, true);
-    /** Most recently used first. */
+    /** The idle connections, most recently used first. */
     private final Deque<WebhookConnection> idle = new ArrayDeque<>();
 
     private boolean isClosed;

@@ -28,7 +28,7 @@ class AvailabilityMetricsTest {
     }
 
     @Test
-    void seriesEndWithTheirApiService() {
+    void metricSeriesAreRemovedWithTheirApiService() {
         metrics.changed(service("False", "MissingEndpoints"));
         metrics.replaced(List.of());
 

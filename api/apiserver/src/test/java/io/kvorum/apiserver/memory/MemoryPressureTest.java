@@ -29,14 +29,14 @@ class MemoryPressureTest implements Heap {
     }
 
     @Test
-    void garbageIsNoPressure() {
+    void uncollectedGarbageCausesNoMemoryPressure() {
         garbage = 900;
 
         assertThat(pressure.isHigh()).isFalse();
     }
 
     @Test
-    void pressureEndsAfterObjectsAreDeletedWithoutACollectionPerWrite() {
+    void pressureEndsAfterDeletionsWithoutAGarbageCollectionForEachWrite() {
         live = 900;
         assertThat(pressure.isHigh()).isTrue();
 

@@ -13,7 +13,7 @@ class RequestMemoryTest {
     private final RequestMemory memory = new RequestMemory(20 * MB, 1000, Duration.ofMillis(1));
 
     @Test
-    void oneUserGetsHalfAndSmallRequestsAreFree() {
+    void oneUserGetsHalfOfTheBudgetAndSmallRequestsAreNotCounted() {
         memory.open("a").await(10 * MB);
 
         assertThatThrownBy(() -> memory.open("a").await(MB))

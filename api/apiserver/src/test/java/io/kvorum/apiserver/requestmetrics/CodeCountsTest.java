@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class CodeCountsTest {
     @Test
-    void codesBeyondTheLimitCountAsTheirClass() {
+    void statusCodesBeyondTheLimitAreCountedByStatusClass() {
         CodeCounts counts = new CodeCounts();
         IntStream.range(400, 600).forEach(counts::increment);
 

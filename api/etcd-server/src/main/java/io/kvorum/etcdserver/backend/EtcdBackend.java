@@ -43,7 +43,7 @@ public interface EtcdBackend {
     /** Returns the storage quota in bytes; 0 for none. */
     long quotaBytes();
 
-    /** Returns true if its database file is corrupt. */
+    /** Returns true if the member's database file is corrupt. */
     boolean isDamaged();
 
     /** Returns a problem that an operator must fix; empty when healthy. */

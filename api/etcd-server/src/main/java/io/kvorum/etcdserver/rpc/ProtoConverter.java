@@ -16,7 +16,7 @@ public final class ProtoConverter {
         return Bytes.wrap(text.toByteArray());
     }
 
-    /** Does not copy, because the store's bytes are immutable. */
+    /** Wraps the bytes without copying them, because the store's bytes are immutable. */
     public static ByteString text(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.asReadOnlyBuffer());
     }

@@ -131,7 +131,10 @@ public final class RequestAuthorizer {
             return found != null && found.roles().contains(role) ? this : isRoot();
         }
 
-        /** Revoking a lease deletes its keys, so revoking or renewing it requires write permission on all of them. */
+        /**
+         * Requires write permission on all keys of the lease. Revoking a lease deletes its keys, so both revoking and renewing the lease
+         * need this permission.
+         */
         public Pass writesKeysOf(LeaseId lease) {
             if (state.isEnabled() && !lease.equals(LeaseId.NONE)) {
                 keysOf.apply(lease).forEach(key -> writes(KeyRange.single(key)));
@@ -152,7 +155,7 @@ public final class RequestAuthorizer {
             return this;
         }
 
-        /** As in etcd, all branches are checked, whichever runs. */
+        /** Requires the permissions for a transaction. As in etcd, all branches are checked, regardless of which branch runs. */
         public Pass runs(Operation.Txn txn) {
             if (state.isEnabled()) {
                 for (Compare compare : txn.compares()) {

@@ -14,11 +14,11 @@ import io.grpc.Status;
 import java.util.concurrent.Semaphore;
 
 /**
- * Limits the large responses to reads that wait for their clients, since gRPC buffers each one whole. A read beyond the limit fails
- * with "too many requests". Thread-safe.
+ * Limits the total size of large read responses that clients have not received yet, because gRPC buffers each response completely. A
+ * read beyond the limit fails with "too many requests". Thread-safe.
  */
 public final class ResponseBudget implements ServerInterceptor {
-    /** Two of the largest responses. */
+    /** The limit in bytes: enough for two responses of the maximum size. */
     public static final int MAX_BYTES = 96 << 20;
 
     private static final int MIN_COUNTED_BYTES = 256 << 10;
@@ -53,7 +53,7 @@ public final class ResponseBudget implements ServerInterceptor {
         };
     }
 
-    /** 0 for a response that reports a write, which must not be dropped. */
+    /** Returns the size of a read response in bytes; 0 for a response that reports a write, because such a response must not be dropped. */
     private static int readBytes(Object response) {
         return switch (response) {
             case RangeResponse range -> range.getSerializedSize();
@@ -63,7 +63,10 @@ public final class ResponseBudget implements ServerInterceptor {
         };
     }
 
-    /** The handlers respond within a callback of the call, and gRPC runs those one at a time. */
+    /**
+     * A call whose responses count against the limit. The handlers respond within a callback of the call, and gRPC runs those callbacks
+     * one at a time.
+     */
     private final class CountedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private int heldBytes;
         private boolean isRejected;

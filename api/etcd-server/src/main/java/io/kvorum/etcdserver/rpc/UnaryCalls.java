@@ -50,7 +50,10 @@ public final class UnaryCalls {
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
 
-    /** Keeps error messages but drops their codes, as etcd does, whose locks and elections use an internal client. */
+    /**
+     * Completes the call, and keeps an error's message but drops its code. etcd does the same, because its locks and elections use an
+     * internal client.
+     */
     public static <T> void answerAsClient(StreamObserver<T> caller, Supplier<T> work) {
         answer(caller, () -> {
             try {

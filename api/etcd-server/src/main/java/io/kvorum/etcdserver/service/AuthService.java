@@ -67,7 +67,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.gate = gate;
     }
 
-    /** Includes every change that any member has acknowledged. */
+    /** Returns the auth state, including every change that any member has acknowledged. */
     private AuthState current() {
         store.readBarrier();
         return accounts.state();

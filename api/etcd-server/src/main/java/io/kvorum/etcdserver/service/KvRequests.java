@@ -94,7 +94,7 @@ final class KvRequests {
         return txn(request, MAX_OPERATIONS);
     }
 
-    /** Returns true if it only reads local data. Comparisons need a linearizable read by the store. */
+    /** Returns true if the transaction only reads local data. Comparisons need a linearizable read by the store. */
     static boolean isSerializable(TxnRequest request) {
         return request.getCompareCount() == 0
                 && Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
@@ -102,7 +102,7 @@ final class KvRequests {
                                 && operation.getRequestRange().getSerializable());
     }
 
-    /** Returns the range at this revision, unless it sets its own. */
+    /** Returns the range request at this revision, unless the request sets its own revision. */
     static Operation.Range at(Operation.Range range, Revision revision) {
         return range.at().equals(Revision.ZERO)
                 ? new Operation.Range(

@@ -95,7 +95,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    /** All reads use one revision. */
+    /** Runs a read-only transaction on the local data. All its reads use the same revision. */
     private Revisioned<OperationResult.OfTxn> readLocally(Operation.Txn txn) {
         gate.pass().runs(txn);
         Revision now = store.revision();

@@ -107,7 +107,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         };
     }
 
-    /** As in etcd, an expired lease gets a TTL of zero. */
+    /** Renews the lease. As in etcd, the response for an expired lease has a TTL of zero. */
     private LeaseKeepAliveResponse keepAlive(LeaseId id) {
         gate.pass().isAuthenticated().writesKeysOf(id);
         // Read before the renewal, so that the lease is never reported alive at a revision at which it had expired.

@@ -49,7 +49,7 @@ public final class SnapshotStream {
         this.version = version;
     }
 
-    /** Returns immediately, because gRPC signals readiness on the calling thread. */
+    /** Starts sending a snapshot and returns immediately, because gRPC signals readiness on the calling thread. */
     public void serve(ServerCallStreamObserver<SnapshotResponse> caller, Supplier<ResponseHeader> header) {
         if (!turns.tryAcquire()) {
             throw EtcdError.TOO_MANY_REQUESTS.exception();

@@ -51,10 +51,10 @@ public final class ClientListener implements AutoCloseable {
     private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
     private static final int LOOPS = 2;
     private static final int POOL_PAGE_BYTES = 8192;
-    /** Chunks of 256 KB. */
+    /** The buffer pool's chunk order, which gives chunks of 256 KB. */
     private static final int POOL_CHUNK_ORDER = 5;
 
-    /** An API server has at most a few thousand open watches. */
+    /** The maximum number of concurrent calls on one connection. An API server has at most a few thousand open watches. */
     private static final int MAX_CALLS_A_CONNECTION = 20_000;
 
     /** Limits rapid-reset attacks. */

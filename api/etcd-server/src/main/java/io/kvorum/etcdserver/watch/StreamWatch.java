@@ -136,7 +136,7 @@ final class StreamWatch {
         return !isClosed.get();
     }
 
-    /** Returns true if it was open. */
+    /** Closes the watch, and returns true if the watch was open. */
     boolean close() {
         if (!isClosed.compareAndSet(false, true)) {
             return false;

@@ -52,7 +52,7 @@ final class WatchMessageCache {
         return made;
     }
 
-    /** Called when idle: frees memory, and the next header may have another term. */
+    /** Empties the cache when the sender is idle. This frees memory, and the next header may have another Raft term. */
     void clear() {
         kept.clear();
         header = ResponseHeader.getDefaultInstance();

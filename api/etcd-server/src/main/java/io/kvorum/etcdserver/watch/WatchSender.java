@@ -50,7 +50,7 @@ final class WatchSender {
         this.listener = listener;
     }
 
-    /** Called for the first watch. Idempotent. */
+    /** Starts the sender's thread. Called for the first watch. Idempotent. */
     void start() {
         if (isStarted.compareAndSet(false, true)) {
             Thread.ofVirtual().name("etcd-watch").start(this::send);

@@ -130,7 +130,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** Returns true if it was present. */
+    /** Removes the watch from the stream, and returns true if the watch was present. */
     private boolean remove(StreamWatch watch) {
         boolean wasThere = watches.remove(watch.id(), watch);
         if (wasThere) {

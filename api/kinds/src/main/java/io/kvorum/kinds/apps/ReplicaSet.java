@@ -29,7 +29,7 @@ public final class ReplicaSet implements PodSpecKind {
         return new ReplicaSetRules();
     }
 
-    /** A Deployment recognizes its ReplicaSet by the template, so no field is dropped from one that has an owner. */
+    /** Drops disabled fields, unless the ReplicaSet has an owner: a Deployment recognizes its ReplicaSet by the pod template. */
     @Override
     public void prepareCreate(ObjectNode replicaSet) {
         if (!Tree.has(replicaSet, "metadata", "ownerReferences")) {

@@ -53,7 +53,7 @@ public final class ReplicationController implements PodSpecKind {
         return new ReplicaSet().columns();
     }
 
-    /** Kept for compatibility with old clients. */
+    /** Returns true: orphaning pods is the default, for compatibility with old clients. */
     @Override
     public boolean orphansByDefault() {
         return true;

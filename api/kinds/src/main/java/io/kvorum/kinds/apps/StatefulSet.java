@@ -51,7 +51,7 @@ public final class StatefulSet implements PodSpecKind {
         return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
-    /** The name becomes part of its pods' host names. */
+    /** Validates the name of a StatefulSet, which becomes part of its pods' host names. */
     @Override
     public List<String> checkName(String name) {
         return Names.dns1123Label(name);

@@ -37,7 +37,7 @@ public record AutoscalerConversion() implements VersionConversion {
     public ObjectNode served(ObjectNode stored) {
         stored.put("apiVersion", "autoscaling/v1");
         ObjectNode spec = Tree.ensureObject(stored, "spec");
-        // Earlier releases stored an autoscaler of version 1 without a target as it was sent.
+        // Earlier releases stored an autoscaling/v1 object that has no target unchanged, without the default metric.
         HorizontalPodAutoscaler.fillMetrics(spec);
         ArrayNode others = Tree.array();
         for (JsonNode metric : Tree.list(spec, "metrics")) {
@@ -115,7 +115,10 @@ public record AutoscalerConversion() implements VersionConversion {
                 .set("averageUtilization", percent);
     }
 
-    /** Converts a part of a behavior to or from the annotation, which has every field and is read in either spelling. */
+    /**
+     * Converts a part of {@code spec.behavior} to or from its annotation. The annotation has every field, and its field names are read
+     * whether or not they are capitalized.
+     */
     private static JsonNode renamed(String name, JsonNode value, boolean isForAnnotation) {
         if (value.isArray()) {
             ArrayNode items = Tree.array();

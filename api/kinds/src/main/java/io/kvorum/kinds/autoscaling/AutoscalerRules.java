@@ -11,7 +11,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates HorizontalPodAutoscalers. Version 1 is validated in the form of version 2, as upstream does. Stateless. */
 final class AutoscalerRules implements KindRules {
     private static final List<String> TYPES = List.of("ContainerResource", "External", "Object", "Pods", "Resource");
-    /** In upstream's order: of several sources in one metric, only the first is validated. */
+    /** The metric sources, in upstream's order. If one metric has several sources, only the first is validated. */
     private static final List<String> SOURCES = List.of("object", "external", "pods", "resource", "containerResource");
 
     private static final int MAX_STABILIZATION_SECONDS = 3600;

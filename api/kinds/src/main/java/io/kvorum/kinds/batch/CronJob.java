@@ -44,7 +44,7 @@ public final class CronJob implements PodSpecKind {
         return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
-    /** Job names are eleven characters longer and must fit into a label value. */
+    /** Validates the name of a CronJob. The names of its Jobs are eleven characters longer and must fit into a label value. */
     @Override
     public List<String> checkName(String name) {
         List<String> complaints = new ArrayList<>(Names.dns1123Subdomain(name));

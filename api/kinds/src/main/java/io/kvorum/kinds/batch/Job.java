@@ -73,7 +73,7 @@ public final class Job implements PodSpecKind {
     public void prepareCreate(ObjectNode job) {
         PodSpecKind.super.prepareCreate(job);
         JobSelector.generate(job);
-        // A name that is no label value is reported once, for the template.
+        // A name that is not a valid label value is reported once, for the template.
         if (Names.labelValue(Tree.text(job, "metadata", "name")).isEmpty()) {
             PodDefaults.labelsFromTemplate(job);
         }

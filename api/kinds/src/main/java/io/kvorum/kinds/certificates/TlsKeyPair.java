@@ -54,7 +54,7 @@ public final class TlsKeyPair {
                 : "tls: failed to find \"%s\" PEM block in %s input".formatted(type, input);
     }
 
-    /** Reads PKCS #8, and wraps a PKCS #1 or SEC 1 key in it, with the algorithm of the certificate. */
+    /** Reads a PKCS #8 private key. A PKCS #1 or SEC 1 key is first wrapped in PKCS #8, with the algorithm of the certificate. */
     private static PrivateKey privateKey(PemBlock block, PublicKey publicKey) throws GeneralSecurityException {
         byte[] key = block.content();
         if (Der.parse(key).item(1).tag() != Der.SEQUENCE) {

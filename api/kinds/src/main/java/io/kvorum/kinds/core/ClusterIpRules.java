@@ -71,7 +71,9 @@ final class ClusterIpRules {
         }
     }
 
-    /** A secondary address and family may be added or removed; none may be replaced. */
+    /**
+     * Validates an update. A secondary cluster IP and IP family may be added or removed, but no cluster IP or IP family may be replaced.
+     */
     static void checkChange(Field spec, JsonNode old) {
         if (!ServiceSpec.needsAddress(spec.value()) || !ServiceSpec.needsAddress(old) || !isValid(spec.value())) {
             return;

@@ -11,7 +11,7 @@ public final class JsonText {
 
     private JsonText() {}
 
-    /** Empty if the text is malformed. The parser's message is dropped because it could quote credentials. */
+    /** Parses the text; returns empty if it is malformed. The parser's message is dropped because it could quote credentials. */
     public static Optional<JsonNode> parse(String text) {
         try {
             return Optional.of(JSON.readTree(text));

@@ -20,7 +20,10 @@ final class NamespaceRules implements KindRules {
         finalizers.items().forEach(each -> finalizer(each.reportedAt(finalizers)));
     }
 
-    /** Runs for every subresource, including {@code finalize}, the only one that can change these finalizers. */
+    /**
+     * Validates a change of the Namespace's finalizers. Runs for every subresource, including {@code finalize}, the only one that can
+     * change these finalizers.
+     */
     @Override
     public void checkMetadataChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         List<String> stored = Tree.texts(before, "spec", "finalizers");

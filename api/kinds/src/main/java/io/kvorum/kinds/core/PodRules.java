@@ -44,7 +44,10 @@ final class PodRules implements KindRules {
         PodAnnotations.checkAgainstFields(pod.get("metadata", "annotations"), spec);
     }
 
-    /** Admission checks the immutable annotations when the pod is created, and the kubelet reads them at each container start. */
+    /**
+     * Rejects changes of the immutable annotations. Admission checks these annotations when the pod is created, and the kubelet reads
+     * them at each container start.
+     */
     @Override
     public void checkMetadataChange(ObjectNode object, ObjectNode before, ValidationErrors problems) {
         Field pod = Field.root(object, problems);

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Secret implements Kind {
     private static final FieldLabels FIELDS = FieldLabels.own().plain("type");
 
-    /** Moves {@code stringData} into {@code data}; it is never returned. */
+    /** Moves {@code stringData} into {@code data}; the API never returns {@code stringData}. */
     @Override
     public void setDefaults(ObjectNode secret) {
         fill(secret, "type", "Opaque");

@@ -127,7 +127,7 @@ public final class Service implements Kind {
         }
     }
 
-    /** An invalid value stays, so that validation reports it. */
+    /** Drops a traffic policy that the Service does not use. An invalid value stays, so that validation reports it. */
     private static void dropUnusedPolicy(ObjectNode spec) {
         if (!ServiceSpec.needsAddress(spec)
                 && List.of("Cluster", "Local").contains(Tree.text(spec, "internalTrafficPolicy"))) {

@@ -31,7 +31,10 @@ public final class ServiceSpec {
         }
     }
 
-    /** Gives each port without a node port that of the old port with the same value in {@code field}, unless another port now uses it. */
+    /**
+     * Preserves node ports on update. A port without a node port gets the node port of the old port that has the same value in {@code
+     * field}, unless another port now uses that node port.
+     */
     private static void keepNodePorts(ObjectNode spec, JsonNode before, String field) {
         Set<String> used = new HashSet<>();
         spec.path("ports").forEach(port -> used.add(withProtocol(port, "nodePort")));

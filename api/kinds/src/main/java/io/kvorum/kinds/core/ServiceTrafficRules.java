@@ -48,7 +48,7 @@ final class ServiceTrafficRules {
         }
     }
 
-    /** The annotation applies only if the field is empty. */
+    /** Validates the load balancer source ranges. The annotation applies only if the spec field is empty. */
     private static void sourceRanges(Field spec, Field annotation, boolean isLoadBalancer) {
         Field ranges = spec.get("loadBalancerSourceRanges").reportedAt("spec.LoadBalancerSourceRanges");
         Field used = ranges.isEmpty() ? annotation : ranges;

@@ -87,7 +87,10 @@ final class CustomKind implements Kind {
         compiled.normalize(object);
     }
 
-    /** The status that a create request loses is read back with its default. */
+    /**
+     * Rejects the object if its definition is terminating. Otherwise applies the default status, if the schema has one, because the
+     * status in a create request is dropped.
+     */
     @Override
     public void prepareCreate(ObjectNode object) {
         if (terminating != null) {

@@ -62,7 +62,7 @@ public final class Definition {
                 .toList();
     }
 
-    /** Must not be modified. */
+    /** Returns the definition as JSON, which the caller must not modify. */
     public ObjectNode tree() {
         return tree;
     }
@@ -157,7 +157,10 @@ public final class Definition {
         return hasChanged ? Long.parseLong(resourceVersion) + PROPAGATION_REVISIONS : 0;
     }
 
-    /** The default warning recommends the newest served version that is not deprecated, if it is newer. */
+    /**
+     * Returns the deprecation warning of a version. The default warning recommends the newest served version that is not deprecated, if
+     * that version is newer than the given one.
+     */
     private Optional<String> deprecation(ObjectNode version) {
         if (!Tree.flag(version, "deprecated")) {
             return Optional.empty();

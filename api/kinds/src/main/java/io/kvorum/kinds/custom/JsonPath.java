@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
  * {@code [*]}, {@code .*}, {@code ..a} and filters such as {@code [?(@.type=="Ready")]}. Immutable.
  */
 record JsonPath(List<Step> steps) {
-    /** Further matches of a step are dropped; a column shows only the first. */
+    /** The maximum number of matches of one step. Further matches are dropped; a column shows only the first match. */
     private static final int MAX_MATCHES = 100_000;
 
     private static final Pattern STEP = Pattern.compile("(?<descent>\\.(?=\\.))|\\.?(?:"
@@ -138,7 +138,7 @@ record JsonPath(List<Step> steps) {
         });
     }
 
-    /** Empty when the two have different types. */
+    /** Compares the value with the literal; returns empty if they have different types. */
     private static OptionalInt compare(JsonNode value, String literal) {
         if (value.isString() && literal.length() > 1 && (literal.startsWith("\"") || literal.startsWith("'"))) {
             return OptionalInt.of(value.stringValue().compareTo(literal.substring(1, literal.length() - 1)));

@@ -50,7 +50,10 @@ final class NumberRules {
         }
     }
 
-    /** Upstream compares an integer with the integer part of the schema's number. */
+    /**
+     * Returns the schema's number in the form in which it is compared with the value. Upstream compares an integer value with the
+     * integer part of the schema's number.
+     */
     private static BigDecimal operand(JsonNode number, JsonNode value) {
         return isInteger(value) ? BigDecimal.valueOf((long) number.doubleValue()) : number.decimalValue();
     }

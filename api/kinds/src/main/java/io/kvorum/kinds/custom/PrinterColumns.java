@@ -35,7 +35,7 @@ final class PrinterColumns {
             }
         }
 
-        /** A value of another type than the column's gives an empty cell. */
+        /** Adds a cell to the row. The cell is empty if the value does not have the column's type. */
         private static void add(Row row, boolean hasType, Runnable cell) {
             if (hasType) {
                 cell.run();

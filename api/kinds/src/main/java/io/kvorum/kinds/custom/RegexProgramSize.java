@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * ((a{1000}){1000}){1000}} would exhaust memory. Stateless.
  */
 final class RegexProgramSize {
-    /** Exceeds any limit, but does not overflow when added or multiplied. */
+    /** A size that exceeds any limit, but does not overflow when added or multiplied. */
     static final long ENDLESS = 1_000_000_000;
 
     private static final int DEEPEST = 1_000;

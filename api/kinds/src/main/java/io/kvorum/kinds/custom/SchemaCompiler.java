@@ -115,7 +115,7 @@ final class SchemaCompiler {
         };
     }
 
-    /** The items of a list that preserves unknown fields preserve them too. */
+    /** Returns the schema of a list's items. If the list preserves unknown fields, its items preserve unknown fields too. */
     private static JsonNode items(JsonNode list) {
         JsonNode items = Tree.at(list, "items");
         return Tree.flag(list, PRESERVE) && items instanceof ObjectNode object

@@ -56,7 +56,7 @@ record SchemaConversion(VersionConversion versions, Map<String, VersionSchema> s
         schemaOf(object).ifPresent(schema -> schema.prune(object));
     }
 
-    /** Empty for a version that the definition no longer has. */
+    /** Returns the compiled schema of the object's version; empty for a version that the definition no longer has. */
     private Optional<VersionSchema.Compiled> schemaOf(ObjectNode object) {
         String apiVersion = Tree.text(object, "apiVersion");
         return Optional.ofNullable(schemas.get(apiVersion.substring(apiVersion.indexOf('/') + 1)))

@@ -15,7 +15,10 @@ import tools.jackson.databind.JsonNode;
 
 /** Validates the schema in a CustomResourceDefinition. Stateless. */
 public final class SchemaDefinition {
-    /** With a status subresource, spec and status are validated separately, so the root cannot relate them to each other. */
+    /**
+     * The keywords that are forbidden at the schema's root with a status subresource. Spec and status are then validated separately, so
+     * the root cannot relate them to each other.
+     */
     private static final List<String> NOT_AT_ROOT_WITH_STATUS = List.of(
             "$ref",
             "$schema",
@@ -42,7 +45,10 @@ public final class SchemaDefinition {
 
     private SchemaDefinition() {}
 
-    /** Each stage relies on the one before it: structure, defaults, CEL rules. Keywords are always validated. */
+    /**
+     * Validates the schema in stages: structure, defaults, then CEL rules. Each stage relies on the previous stage. Keywords are always
+     * validated.
+     */
     public static void check(Field schema, boolean hasStatus) {
         ValidationErrors problems = schema.problems();
         int start = problems.count();

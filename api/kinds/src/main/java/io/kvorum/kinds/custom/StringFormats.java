@@ -197,7 +197,7 @@ final class StringFormats {
         return sum;
     }
 
-    /** The last digit is a checksum; the first digits identify the issuer. */
+    /** Returns true for a credit card number. The last digit is a checksum; the first digits identify the issuer. */
     private static boolean isCreditCard(String text) {
         String digits = text.replaceAll("[^0-9]+", "");
         List<String> issuers = Arrays.asList(

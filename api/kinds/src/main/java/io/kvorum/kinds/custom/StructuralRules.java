@@ -32,7 +32,7 @@ final class StructuralRules implements KindRules {
         this.expressions = ExpressionRules.of(schema, true).orElse(null);
     }
 
-    /** Adds nothing: which errors an update may keep depends on the old value, so the other methods validate. */
+    /** Does nothing. The errors that an update may keep depend on the old value, so the other methods of this class do the validation. */
     @Override
     public void check(ObjectNode object, ValidationErrors problems) {}
 

@@ -116,7 +116,10 @@ final class StructuralSchema {
         }
     }
 
-    /** The only types allowed inside a combination are those of an int-or-string: in anyOf, or in the anyOf of the first allOf. */
+    /**
+     * Validates allOf, anyOf, oneOf and not. The only types allowed inside these keywords are those of an int-or-string: in anyOf, or in
+     * the anyOf of the first allOf.
+     */
     private static void combinations(Field schema) {
         for (String keyword : COMBINATIONS) {
             if (keyword.equals("anyOf") && schema.get(keyword).value().equals(INTEGER_OR_STRING)) {
@@ -159,7 +162,7 @@ final class StructuralSchema {
         return parts;
     }
 
-    /** A field that a combination at the root constrains must also be declared outside it. */
+    /** Requires that a field that allOf, anyOf, oneOf or not constrains at the root is also declared outside that keyword. */
     private static void requireDeclared(Field nested, Field structure) {
         if (!structure.isPresent()) {
             structure.required("because it is defined in " + nested.place().path());

@@ -32,7 +32,7 @@ final class ValueRules {
     /** The path of errors of allOf, anyOf, oneOf and not. */
     private final ValidationPath unattributed;
 
-    /** Upstream applies neither list types nor int-or-string to a default. */
+    /** True if the validated value is a schema default. Upstream applies neither list types nor int-or-string to a default. */
     private final boolean isDefault;
 
     private ValueRules(RegexCache patterns, ValidationPath unattributed, boolean isDefault) {
@@ -83,7 +83,7 @@ final class ValueRules {
         }
     }
 
-    /** Only values that exist are validated, so one that reads as absent is null. */
+    /** Returns the field's value. Only values that exist are validated, so a field that appears to be absent holds a JSON null. */
     private static JsonNode valueOf(Field field) {
         return field.isPresent() ? field.value() : NullNode.instance;
     }
@@ -227,7 +227,7 @@ final class ValueRules {
         }
     }
 
-    /** A definition that an earlier release stored may have an invalid pattern. */
+    /** Validates a string against a pattern. A definition that an earlier release stored may have an invalid pattern. */
     private void pattern(String pattern, Field field) {
         try {
             if (!patterns.of(pattern).matcher(field.text()).find()) {

@@ -15,7 +15,7 @@ import java.util.Set;
 public final class EventsV1Event implements Kind {
     private static final FieldLabels FIELDS = renamed();
 
-    /** These events are stored, and therefore selected, with the core group's field names. */
+    /** Returns the selectable fields under their core group names, because these events are stored as core Events. */
     private static FieldLabels renamed() {
         FieldLabels labels = Event.FIELDS
                 .from("reportingController", "", "reportingComponent")

@@ -46,7 +46,7 @@ final class AdmissionDefaults {
         objectAt(binding, "spec", "matchResources").ifPresent(AdmissionDefaults::resources);
     }
 
-    /** An empty string is a value of these fields, and an invalid one. */
+    /** Sets the field only if it is absent. An empty string is an invalid value of these fields, and is not replaced. */
     private static void fillIfAbsent(ObjectNode holder, String field, String value) {
         if (!Tree.has(holder, field)) {
             holder.put(field, value);

@@ -118,7 +118,7 @@ record AdmissionPolicyRules(boolean isMutating) implements KindRules {
         }
     }
 
-    /** The audit log shows each key with the policy's name as its prefix. */
+    /** Validates the audit annotations. The audit log shows each key with the policy's name as its prefix. */
     private static void auditAnnotations(Field annotations, String policyName) {
         if (annotations.size() > MAX_AUDIT_ANNOTATIONS) {
             annotations.invalid("must not have more than %d auditAnnotations".formatted(MAX_AUDIT_ANNOTATIONS));

@@ -48,7 +48,10 @@ final class DefinitionVersionRules {
         selectableFields(spec);
     }
 
-    /** The field of each version, or one if all versions have the same value. Upstream reports that one directly under spec. */
+    /**
+     * Returns the named field of each version, or a single field if all versions have the same value. Upstream reports errors in such a
+     * shared field directly under spec.
+     */
     private static List<Field> distinct(Field spec, String name, String sharedName) {
         List<Field> fields = spec.get("versions").items().stream()
                 .map(each -> each.get(name))
@@ -107,7 +110,7 @@ final class DefinitionVersionRules {
         }
     }
 
-    /** @param parents one of which the path must be under; none for any path */
+    /** @param parents the path must be under one of these; if none are given, any path is allowed */
     private static void jsonPath(Field path, String... parents) {
         if (!path.text().startsWith(".")) {
             path.invalid("must be a simple json path starting with .");
@@ -133,7 +136,10 @@ final class DefinitionVersionRules {
         }
     }
 
-    /** Upstream accepts selectable fields only if they and the schema are both shared by all versions, or both not. */
+    /**
+     * Validates the selectable fields. Upstream accepts them only if all versions share both the selectable fields and the schema, or
+     * share neither.
+     */
     private static void selectableFields(Field spec) {
         boolean isConsistent = isShared(spec, "schema") == isShared(spec, "selectableFields");
         List<Field> lists = distinct(spec, "selectableFields", "selectableFields");

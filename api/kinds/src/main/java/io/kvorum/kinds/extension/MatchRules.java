@@ -57,7 +57,7 @@ final class MatchRules {
         }
     }
 
-    /** No entry may follow a wildcard that includes it. */
+    /** Validates a rule's list of resources. No entry may follow a wildcard that includes that entry. */
     private static void resourceList(Field list) {
         Set<String> earlier = new HashSet<>();
         String lastPlain = "*";

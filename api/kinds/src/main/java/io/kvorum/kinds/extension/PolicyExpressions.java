@@ -121,7 +121,7 @@ public record PolicyExpressions(
         return scope.with("authorizer", ValueType.PERMISSIONS).with("authorizer.requestResource", ValueType.QUESTION);
     }
 
-    /** Compiles all expressions of a policy. One that does not compile is reported, and never yields a result. */
+    /** Compiles all expressions of a policy. An expression that does not compile is reported, and never yields a result. */
     public static PolicyExpressions of(ObjectNode policy, ValidationErrors problems) {
         return of(policy, Types.ANY, problems);
     }
@@ -245,7 +245,10 @@ public record PolicyExpressions(
         }
     }
 
-    /** Earlier releases declared fewer types, and the policies that they accepted must stay in force. */
+    /**
+     * Compiles an expression of a stored policy. Earlier releases declared fewer types, and the policies that those releases accepted
+     * must stay in force.
+     */
     private static Expression compileStored(String text, Scope scope, ValueType result) {
         try {
             Scope untyped = withAuthorizer(scope).with("namespaceObject", ValueType.ANY);

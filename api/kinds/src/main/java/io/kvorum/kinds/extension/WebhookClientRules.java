@@ -23,7 +23,7 @@ final class WebhookClientRules {
         } else if (url.isPresent()) {
             url(url.text(), url.place(), url.problems());
         } else {
-            // Upstream reports a missing name at namespace, and a missing namespace at name.
+            // Upstream reports a missing name at the namespace field, and a missing namespace at the name field.
             if (service.get("name").isEmpty()) {
                 service.get("namespace").required("service name is required");
             }

@@ -94,7 +94,7 @@ final class FlowSchemaRules extends FlowControlRules {
         }
     }
 
-    /** Also reports a wildcard that is not the only entry. */
+    /** Returns true if the list contains a wildcard. Reports an error if the wildcard is not the only entry. */
     private static boolean hasWildcard(Field list) {
         boolean hasWildcard = list.texts().contains("*");
         if (hasWildcard && list.size() > 1) {

@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class PriorityLevelRules extends FlowControlRules {
     private static final int MAX_QUEUES = 10_000_000;
 
-    /** Shuffle sharding deals a hand from this many bits of a flow's hash. */
+    /** The number of bits of a flow's hash that shuffle sharding uses to select the flow's queues. */
     private static final int MAX_HASH_BITS = 60;
 
     @Override

@@ -24,7 +24,7 @@ public final class StandardFlowControl {
 
     private StandardFlowControl() {}
 
-    /** Returns true if classifying requests requires the object, so that its spec is immutable. */
+    /** Returns true if the named object is needed to classify requests. The spec of such an object is immutable. */
     public static boolean isMandatory(String name) {
         return MANDATORY.contains(name);
     }

@@ -63,7 +63,7 @@ public final class ContainerDefaults {
         objectAt(probe, "grpc").filter(grpc -> !Tree.has(grpc, "service")).ifPresent(grpc -> grpc.put("service", ""));
     }
 
-    /** Zero is treated as absent, because upstream's non-pointer integers cannot distinguish the two. */
+    /** Sets the field if it is absent or zero, because upstream's non-pointer integers cannot distinguish zero from an absent value. */
     private static void fillPositive(ObjectNode node, String field, int value) {
         if (Tree.number(node, field) == 0) {
             node.put(field, value);

@@ -113,7 +113,7 @@ public final class PodDefaults {
         }
     }
 
-    /** A resource with a limit and no request requests its limit. */
+    /** Sets the request of each resource that has a limit but no request to that limit. */
     private static void requestsFromLimits(ObjectNode holder, Predicate<String> names) {
         if (holder.get("resources") instanceof ObjectNode resources) {
             Tree.at(resources, "limits").forEachEntry((name, limit) -> {

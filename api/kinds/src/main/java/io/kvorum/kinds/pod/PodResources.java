@@ -19,7 +19,7 @@ public final class PodResources {
         return total;
     }
 
-    /** The overhead is added only to resources that have a limit. */
+    /** Returns the pod's total limits. The overhead is added only to resources that have a limit. */
     public static SortedMap<String, Quantity> limits(JsonNode spec) {
         SortedMap<String, Quantity> total = total(spec, "limits");
         SortedMap<String, Quantity> overhead = amounts(Tree.at(spec, "overhead"));
@@ -35,7 +35,10 @@ public final class PodResources {
         return total;
     }
 
-    /** Regular containers run together with all sidecars, and an init container only with the sidecars listed before it. */
+    /**
+     * Returns the total requests or limits of the containers. Regular containers run together with all sidecars, and an init container
+     * runs only with the sidecars listed before it.
+     */
     static SortedMap<String, Quantity> ofContainers(JsonNode spec, String kind) {
         SortedMap<String, Quantity> running = new TreeMap<>();
         Tree.objects(spec, "containers").forEach(container -> add(running, of(container, kind)));

@@ -25,7 +25,10 @@ public interface PodSpecKind extends Kind {
         dropDisabledFields(object, Tree.object());
     }
 
-    /** An object that was stored with such a field may keep it, because removing it would replace its pods. */
+    /**
+     * Drops the fields whose feature gates are off. An object that was stored with such a field may keep the field, because removing it
+     * would replace the object's pods.
+     */
     @Override
     default void prepareUpdate(ObjectNode next, ObjectNode old) {
         dropDisabledFields(next, old);

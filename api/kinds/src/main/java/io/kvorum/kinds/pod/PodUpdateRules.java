@@ -51,7 +51,7 @@ public final class PodUpdateRules {
         }
     }
 
-    /** Returns false if the other rules are not applied. */
+    /** Validates a change of {@code activeDeadlineSeconds}. Returns false if the remaining validation of the update must be skipped. */
     private static boolean deadline(Field deadline, JsonNode old) {
         if (deadline.number() < 0 || deadline.number() > Integer.MAX_VALUE) {
             return false;
@@ -100,7 +100,10 @@ public final class PodUpdateRules {
         }
     }
 
-    /** An empty term selects no node, so it must stay empty. */
+    /**
+     * Returns true if the node selector term only adds requirements to the old term. An empty term selects no node, so it must stay
+     * empty.
+     */
     private static boolean extendsTerm(JsonNode term, JsonNode old) {
         return term.isEmpty() == old.isEmpty()
                 && Stream.of("matchExpressions", "matchFields").allMatch(name -> {

@@ -108,7 +108,7 @@ public final class ResizeRules {
         return rest;
     }
 
-    /** A kubelet that can resize containers reports their resources. */
+    /** Returns true if the pod's kubelet cannot resize containers. A kubelet that can resize containers reports their resources. */
     private static boolean isOnOldNode(ObjectNode pod) {
         List<ObjectNode> running = Stream.of("containerStatuses", "initContainerStatuses")
                 .flatMap(list -> Tree.objects(pod, "status", list).stream())

@@ -76,7 +76,7 @@ public final class TemplateRules {
         }
     }
 
-    /** Text that is neither a percentage nor a number counts as zero. */
+    /** Returns true if the count or percentage is zero. Text that is neither a percentage nor a number counts as zero. */
     public static boolean isZero(Field value) {
         return !value.text().matches("0*[1-9][0-9]*%|[-+]?0*[1-9][0-9]*");
     }

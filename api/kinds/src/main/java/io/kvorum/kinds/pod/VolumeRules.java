@@ -40,7 +40,10 @@ final class VolumeRules {
         return valid;
     }
 
-    /** Applies the rules that do not hold for templates, which have no pod name yet and may be completed by admission. */
+    /**
+     * Validates the volume rules that apply only to Pods. Templates are exempt, because they have no pod name yet and may be completed
+     * by admission.
+     */
     static void checkOfPod(Field volumes, String podName) {
         Set<String> createdClaims = new HashSet<>();
         for (Field volume : volumes.items()) {

@@ -24,7 +24,7 @@ record QuotaScope(String name, String operator, List<String> values) {
         return List.copyOf(scopes);
     }
 
-    /** All scopes apply to pods, except one that applies to claims. */
+    /** Returns true if this scope selects the object. All scopes apply to pods, except one that applies to claims. */
     boolean covers(GroupVersionResource resource, JsonNode object) {
         JsonNode spec = Tree.at(object, "spec");
         return switch (resource.qualified()) {

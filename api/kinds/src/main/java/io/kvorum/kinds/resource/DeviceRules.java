@@ -38,14 +38,14 @@ final class DeviceRules {
         list(spec.get("config"), MAX_ITEMS, DeviceRules::configuration);
     }
 
-    /** The items of a list that is too long are not validated. */
+    /** Validates the length of a list and each of its items. The items of a list that is too long are not validated. */
     static void list(Field list, int most, Consumer<Field> rule) {
         if (list.maxItems(most)) {
             list.items().forEach(rule);
         }
     }
 
-    /** Reports each item whose key an earlier item has. */
+    /** Reports each item that has the same key as an earlier item. */
     static void unique(Field list, UnaryOperator<Field> key) {
         Set<JsonNode> seen = new HashSet<>();
         list.items().stream().map(key).filter(each -> !seen.add(each.value())).forEach(Field::duplicate);

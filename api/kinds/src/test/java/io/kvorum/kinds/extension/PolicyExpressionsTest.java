@@ -22,7 +22,7 @@ class PolicyExpressionsTest {
                 "'ab'.reverse() == 'ba'",
                 "variables.one == 1.0"
             })
-    void storedExpressionThatNewPoliciesMayNotHaveIsStillEvaluated(String expression) throws EvaluationFailed {
+    void storedExpressionIsEvaluatedEvenIfNewPoliciesMayNotUseIt(String expression) throws EvaluationFailed {
         ObjectNode policy = Samples.json("{'spec':{'variables':[{'name':'one','expression':'1'}]}}");
         policy.withObjectProperty("spec").putArray("validations").addObject().put("expression", expression);
         Map<String, Object> values = Map.of(

@@ -54,7 +54,7 @@ public final class CachedObject {
         return heapBytes;
     }
 
-    /** False if the value was decrypted or converted. */
+    /** Returns true if the value has the same bytes as in the store; false if it was decrypted or converted. */
     boolean isAsStored() {
         return isAsStored;
     }
@@ -63,14 +63,14 @@ public final class CachedObject {
         return value == null ? 0 : length;
     }
 
-    /** Null when the value must be read from the store. */
+    /** Returns the cached object; null if its value must be read from the store. */
     @Nullable
     StoredObject cached() {
         Bytes json = value;
         return json == null ? null : new StoredObject(key, json, revision());
     }
 
-    /** Empty if the decision needs the evicted value. */
+    /** Returns whether the object matches the selection; empty if only the evicted value can decide that. */
     Optional<Boolean> matches(Selection selection, SelectorProjection projector, boolean isNamespaced) {
         if (selection.isEverything()) {
             return Optional.of(true);
@@ -97,7 +97,7 @@ public final class CachedObject {
         return projector.attributes(json, namespace, path.substring(slash + 1));
     }
 
-    /** Drops the value but keeps what selectors need, unless that is large too. */
+    /** Drops the value. Keeps the labels and selectable fields, unless they are large too. */
     void evict(SelectorProjection projector) {
         Bytes json = value;
         if (json == null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * sent them. Thread-safe.
  */
 final class Change {
-    /** Larger values and messages are not kept for the sake of a change, so that a few large objects do not displace the history. */
+    /** The maximum size of a value or encoded message that a change keeps, so that a few large objects do not displace the history. */
     static final int MAX_KEPT_BYTES = 32 << 10;
 
     private final @Nullable CachedObject before;
@@ -60,7 +60,7 @@ final class Change {
         return bytes;
     }
 
-    /** The change has left the history. */
+    /** Called when this change is removed from the history. */
     void release() {
         if (before != null) {
             before.release();

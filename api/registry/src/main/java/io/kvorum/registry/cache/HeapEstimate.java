@@ -25,7 +25,10 @@ final class HeapEstimate {
         return INDEX_BYTES + (isDecoded ? decodedBytes(json) : REFERENCE_FACTOR * referenceBytes(json));
     }
 
-    /** The copies in informers: text, an object for each brace and a field for each comma. */
+    /**
+     * Estimates the heap size of the decoded copies in informers: the text, plus one object per brace and one field per comma in the
+     * JSON.
+     */
     private static int decodedBytes(Bytes json) {
         int bytes = 3 * json.length();
         for (int i = 0; i < json.length(); i++) {

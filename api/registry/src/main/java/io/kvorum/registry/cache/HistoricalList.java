@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param unreadable the keys of objects that are left out because they cannot be decoded
  */
 public record HistoricalList(ObjectPages items, @Nullable Key last, List<Key> unreadable) {
-    /** Later values are read again when they are sent. */
+    /** The maximum total size of the values that a page keeps. Further values are read from the store again when they are sent. */
     private static final long MAX_KEPT_BYTES = 256 << 10;
 
     /** @param limit 0 for all */

@@ -67,7 +67,10 @@ final class ObjectIndex {
         return before;
     }
 
-    /** The last readable state stays while it is cached: a deletion that never happened would make controllers clean up after it. */
+    /**
+     * Marks an object as unreadable. Its last readable state is kept while that state is cached, because reporting a deletion would make
+     * controllers clean up after an object that still exists.
+     */
     void markUnreadable(Key key) {
         CachedObject before = objects.find(key);
         if (before != null && before.cachedBytes() == 0) {
@@ -76,7 +79,7 @@ final class ObjectIndex {
         unreadable.add(new Key(Bytes.wrap(key.bytes().toByteArray())));
     }
 
-    /** Evicts values until this many bytes are free, or one round of the keys has ended. */
+    /** Evicts values until the given number of bytes is freed or every key has been visited once. */
     void evict(long bytes) {
         long target = cachedBytes.get() - bytes;
         for (CachedObject object : objects.from(evictionStart, null)) {

@@ -53,7 +53,7 @@ public final class ObjectPages extends AbstractList<StoredObject> {
         return largestBytes;
     }
 
-    /** Reads no value. */
+    /** Returns the keys of the objects without reading their values. */
     public List<Key> keys() {
         return entries.stream().map(CachedObject::key).toList();
     }

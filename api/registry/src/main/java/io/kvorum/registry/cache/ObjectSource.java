@@ -42,7 +42,7 @@ final class ObjectSource {
                 : DECODED_GROUPS.contains(type.id().group());
     }
 
-    /** Null when the value cannot be decoded. */
+    /** Returns the cache entry for a stored value; null if the value cannot be decoded. */
     @Nullable
     CachedObject entry(KeyValue item) {
         StoredObject object = values.read(item);
@@ -58,7 +58,7 @@ final class ObjectSource {
         return projector.covers(selection);
     }
 
-    /** Null when they would have to be read from the store, or cannot be decoded. */
+    /** Returns the object's labels and selectable fields; null if they would have to be read from the store or cannot be decoded. */
     @Nullable
     Scanned attributes(CachedObject object) {
         try {
@@ -89,7 +89,10 @@ final class ObjectSource {
             try {
                 return readAt(neighbours, at);
             } catch (StoreException.Compacted e) {
-                return readAt(neighbours, Revision.ZERO); // objects that have not changed since are still there
+                return readAt(
+                        neighbours,
+                        Revision.ZERO); // an object that has not changed since the compacted revision can be read at
+                // the latest revision
             }
         } catch (StoreException e) {
             throw values.failures().apply(e);

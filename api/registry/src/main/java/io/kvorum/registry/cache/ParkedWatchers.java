@@ -47,7 +47,7 @@ final class ParkedWatchers {
                     .orElse(null);
         }
 
-        /** The ring position of the first change that may concern it. Thread-safe. */
+        /** Returns the ring position of the first change that may concern this watcher. Thread-safe. */
         long wokenAt() {
             return wokenAt;
         }

@@ -62,7 +62,7 @@ final class ResourceCache {
     private boolean isBeingLoaded;
     private boolean isClosed;
     private long epoch;
-    /** While the phase is LOADING, it belongs to the loading thread. */
+    /** The current objects. While the phase is LOADING, only the loading thread may use the index. */
     private volatile ObjectIndex objects;
 
     private ChangeRing ring;

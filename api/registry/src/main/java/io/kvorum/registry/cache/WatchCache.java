@@ -47,7 +47,7 @@ public final class WatchCache implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(200);
     private static final Duration LOAD_LIMIT = Duration.ofSeconds(30);
-    /** A resource that is being loaded may cache so much even when others have used up the budget. */
+    /** The number of bytes that a resource may cache while it is being loaded, even if other resources have used up the budget. */
     private static final long MIN_CACHED_BYTES = 512 << 10;
 
     private final Store store;
@@ -132,7 +132,10 @@ public final class WatchCache implements AutoCloseable {
         return bytes;
     }
 
-    /** The object from the cache, if that has the same bytes as the store has now; otherwise null. Reads nothing and loads nothing. */
+    /**
+     * Returns the cached object if it has the same bytes as the store has now; otherwise null. Does not read the store or load a
+     * resource.
+     */
     public @Nullable StoredObject findCurrent(Key key) {
         ResourceCache cache = cacheOf(key);
         CachedObject entry = cache == null ? null : cache.peek(key);
@@ -353,7 +356,7 @@ public final class WatchCache implements AutoCloseable {
         parts.forEach(ResourceCache::apply);
     }
 
-    /** A check visits every resource, so small changes share one. */
+    /** Enforces the memory budgets. A check visits every resource, so it runs only once for several small changes. */
     private void keepBudgets(List<Event> events) {
         for (Event event : events) {
             bytesSinceBudgetCheck += event.now().value().length() + HeapEstimate.INDEX_BYTES;

@@ -63,7 +63,10 @@ public final class ResourceQuotas {
     private final Transactions transactions;
     private final ValueEncryption seal;
     private final InstantSource clock;
-    /** Serializes local writers by namespace. Limits hold without it, but their transactions would conflict repeatedly. */
+    /**
+     * Serializes local writers by namespace. Quota limits would hold without these semaphores, but the writers' transactions would
+     * conflict repeatedly.
+     */
     private final List<Semaphore> turns =
             Stream.generate(() -> new Semaphore(1, true)).limit(TURNS).toList();
 
@@ -267,9 +270,10 @@ public final class ResourceQuotas {
     }
 
     /**
-     * Recalculates usage.
+     * Recalculates the usage of a quota.
      *
-     * @param quota as read beforehand; any later charge changes it, so that writing the result fails
+     * @param quota the quota as read before the recalculation; any later charge changes the stored quota, so that writing the result
+     *     fails
      */
     private Quota recounted(StoredObject quota, String namespace) {
         Quota known = Quota.of(format().tree(quota));

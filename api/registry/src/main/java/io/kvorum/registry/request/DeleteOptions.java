@@ -35,7 +35,7 @@ public record DeleteOptions(@Nullable Long graceSeconds, String propagation, Str
         }
     }
 
-    /** Names the kind where other conflicts name the resource, as upstream does. */
+    /** Returns a conflict error that names the kind, as upstream does here. Other conflict errors name the resource. */
     private static ApiException conflict(ObjectPath path, String why) {
         GroupVersionResource id = path.type().id();
         return ApiException.conflict(

@@ -4,10 +4,10 @@ import io.kvorum.apimachinery.apply.FieldManager;
 
 /** The effect of a write on {@code managedFields}. */
 public sealed interface FieldManagement {
-    /** Leaves them unchanged, for the server's own writes. */
+    /** Leaves {@code managedFields} unchanged, for the server's own writes. */
     record Kept() implements FieldManagement {}
 
-    /** Takes them from the new object, where server-side apply computed them. */
+    /** Takes {@code managedFields} from the new object, for which server-side apply has computed them. */
     record Given() implements FieldManagement {}
 
     /** Assigns the changed fields to this manager. */

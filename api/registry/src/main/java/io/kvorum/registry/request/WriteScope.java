@@ -22,7 +22,10 @@ public enum WriteScope {
     /** A change by the server itself, such as a binding. Does not increment the generation. */
     SERVER;
 
-    /** Returns the old object with this part of the new one. Modifies neither when it builds a new tree. */
+    /**
+     * Returns the old object with the part in this scope taken from the new object. If it builds a new tree, it modifies neither
+     * argument.
+     */
     public ObjectNode merged(ObjectNode next, ObjectNode old, boolean hasStatus) {
         return switch (this) {
             case OBJECT -> {

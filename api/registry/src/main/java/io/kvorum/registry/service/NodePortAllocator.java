@@ -88,7 +88,7 @@ final class NodePortAllocator {
         });
     }
 
-    /** In a new Service, ports with the same number and different protocols share their node port. */
+    /** Allocates the missing node ports. In a new Service, ports with the same number and different protocols share a node port. */
     private void takeMissing(ObjectNode spec, NodePortMap map, boolean isNew) {
         List<ObjectNode> ports = ServiceSpec.needsNodePorts(spec) ? Tree.objects(spec, "ports") : List.of();
         Map<Long, Integer> shared = new HashMap<>();

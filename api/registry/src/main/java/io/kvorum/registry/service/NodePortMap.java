@@ -47,7 +47,7 @@ final class NodePortMap {
         return new NodePortMap(range, readAt, known == null ? counted(store, range) : known);
     }
 
-    /** Returns null for another range or format, so that the map must be rebuilt. */
+    /** Decodes the bitmap. Returns null if the value has another port range or format, in which case the bitmap must be rebuilt. */
     private static @org.jspecify.annotations.Nullable BigInteger decode(Bytes value, PortRange range) {
         try {
             JsonNode json = JSON.readTree(value.toByteArray());

@@ -173,7 +173,7 @@ public final class ServiceAllocator {
         return all;
     }
 
-    /** Further ServiceCIDRs are read only when the cluster's own range is full. */
+    /** Returns a free address of the IP family. Reads additional ServiceCIDRs only when the cluster's configured range is full. */
     private String anyFree(ObjectNode service, String family, Set<String> taken) {
         return firstFree(ranges, family, taken)
                 .or(() -> firstFree(allRanges().stream().skip(ranges.size()).toList(), family, taken))
@@ -207,7 +207,10 @@ public final class ServiceAllocator {
         return null;
     }
 
-    /** Data from Kubernetes before 1.33 has no IPAddress objects. The local replica is sufficient, because newer Services have one. */
+    /**
+     * Returns the addresses of the stored Services, because data from Kubernetes before 1.33 has no IPAddress objects. Reading the local
+     * replica is sufficient, because newer Services have an IPAddress object.
+     */
     private Set<String> addressesOfServices() {
         Set<String> taken = new HashSet<>();
         StoredServices.read(store, Consistency.SERIALIZABLE)

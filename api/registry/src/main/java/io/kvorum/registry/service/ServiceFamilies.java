@@ -27,7 +27,7 @@ final class ServiceFamilies {
     }
 
     /**
-     * Fills in both fields of a Service that is not of type ExternalName, and returns the families.
+     * Sets {@code ipFamilies} and {@code ipFamilyPolicy} of a Service that is not of type ExternalName, and returns the families.
      *
      * @param old null for a new Service
      * @throws ApiException 422 when the cluster cannot provide what the spec requires
@@ -60,7 +60,10 @@ final class ServiceFamilies {
         return families;
     }
 
-    /** A stored Service stays updatable, even if an earlier release has accepted what is rejected now. */
+    /**
+     * Returns true if the update leaves the IP family settings unchanged. They are then not validated, so that a Service can still be
+     * updated if an earlier release accepted settings that are now rejected.
+     */
     private static boolean isUnchanged(JsonNode spec, JsonNode before) {
         return Tree.has(before, FAMILIES)
                 && hasNoBackends(spec) == hasNoBackends(before)
@@ -68,13 +71,19 @@ final class ServiceFamilies {
                         .allMatch(field -> Tree.at(spec, field).equals(Tree.at(before, field)));
     }
 
-    /** A headless Service without a selector needs no addresses, so it may have families that the cluster lacks. */
+    /**
+     * Returns true for a headless Service without a selector. Such a Service needs no addresses, so it may have IP families that the
+     * cluster lacks.
+     */
     private static boolean hasNoBackends(JsonNode spec) {
         return Tree.text(spec, "clusterIP").equals("None")
                 && Tree.at(spec, "selector").isEmpty();
     }
 
-    /** A change to SingleStack drops the second value; nothing else may. */
+    /**
+     * Checks the number of cluster IPs or IP families against the policy. A change to SingleStack drops the second value; no other
+     * update may remove that value.
+     */
     private static void checkCount(ObjectNode spec, JsonNode before, String field, String noun, List<Cause> causes) {
         JsonNode values = Tree.at(spec, field);
         String policy = Tree.text(spec, POLICY);
@@ -94,7 +103,7 @@ final class ServiceFamilies {
         }
     }
 
-    /** The families that the spec names, then those of its further addresses. */
+    /** Returns the families in {@code ipFamilies}, followed by the families of the cluster IPs that have no entry there. */
     private List<String> requested(JsonNode spec, List<Cause> causes) {
         List<String> families = new ArrayList<>(Tree.texts(spec, FAMILIES));
         List<String> addresses = ServiceAllocator.addresses(spec);

@@ -130,8 +130,8 @@ public final class ObjectFormat {
     }
 
     /**
-     * Returns the object in the served version, or as stored if that needs a conversion webhook: a hanging webhook would cost a timeout
-     * per object.
+     * Returns the object in the served version. If the conversion needs a webhook, returns the object as stored, because an unresponsive
+     * webhook would cause a timeout for each object.
      */
     public ObjectNode treeToDelete(StoredObject object) {
         return conversion.isRemote() ? at(object.revision(), parse(object.value())) : tree(object);
@@ -228,7 +228,7 @@ public final class ObjectFormat {
         return ("\"resourceVersion\":\"" + revision + "\",").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The stored form of an object of the served version. Normalizes the tree, which the server may have added to. */
+    /** Returns the stored form of an object of the served version. Normalizes the tree first, because the server may have added fields. */
     public Bytes encode(ObjectNode served) {
         Normalizer.normalize(type.schema(), served);
         ObjectNode stored = conversion.stored(served);
@@ -270,7 +270,10 @@ public final class ObjectFormat {
         return one.equals(other) || parse(one).equals(parse(other));
     }
 
-    /** True if the forms differ at most in the order of their fields, and rarely otherwise. Does not parse them. */
+    /**
+     * Compares two stored forms without parsing them. Always returns true if they differ at most in the order of their fields; in rare
+     * cases also returns true for forms with other differences.
+     */
     public static boolean mayBeReordered(Bytes one, Bytes other) {
         if (one.length() != other.length()) {
             return false;

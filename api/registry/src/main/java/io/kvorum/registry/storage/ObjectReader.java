@@ -45,7 +45,7 @@ public final class ObjectReader {
     /** An election takes less than this. Reads wait for a leader until it has been missing for this long. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
-    /** The wait for a revision that exists, and that the cache has yet to process on a busy host. */
+    /** The time to wait for a committed revision that the watch cache has not yet processed, as on a busy host. */
     private static final Duration CACHE_LAG = Duration.ofSeconds(30);
 
     private static final Pattern VERSION = Pattern.compile("\\d{0,18}");
@@ -92,7 +92,7 @@ public final class ObjectReader {
         }
     }
 
-    /** An external datastore serves no reads during an outage. */
+    /** Returns the last known state of the object, because an external datastore serves no reads during an outage. */
     private LookupResult lastSeen(ObjectPath path, StoreException.NoQuorum away) {
         ObjectSnapshot objects = cache.objects(path.type());
         if (objects.unreadable().contains(path.key())) {
@@ -214,7 +214,7 @@ public final class ObjectReader {
         return KeyRange.prefix(Key.of(prefix));
     }
 
-    /** One key, if the selection names one object. */
+    /** Returns the key range to read, which is a single key if the selection names one object. */
     private static KeyRange range(ResourceType type, String namespace, Selection selection) {
         Optional<String> name = selection.fields().isEverything() ? Optional.empty() : selection.name();
         return name.isPresent() && !name.get().isEmpty() && type.isNamespaced() != namespace.isEmpty()
@@ -264,7 +264,7 @@ public final class ObjectReader {
                 unreadable);
     }
 
-    /** As {@code namespace/name}, or {@code name}. */
+    /** Formats the keys as {@code namespace/name} or {@code name}. */
     public static List<String> paths(ResourceType type, List<Key> keys) {
         return keys.stream()
                 .map(key -> key.bytes().utf8().substring(type.storagePrefix().length()))
@@ -290,7 +290,7 @@ public final class ObjectReader {
         }
     }
 
-    /** The error includes a token that continues the list at the current revision. */
+    /** Returns the error for an expired continue token. The error includes a new token that continues the list at the current revision. */
     private static ApiException tooOld(ContinueToken token) {
         String now = new ContinueToken(ContinueToken.NOW, token.start()).text();
         return new ApiException(new ApiStatus(

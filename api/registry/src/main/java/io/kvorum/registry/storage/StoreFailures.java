@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Translates store exceptions to API errors. Stateless. */
 public final class StoreFailures {
-    /** With Retry-After, kubectl would retry ten times before it reports the error. */
+    /** Omits the Retry-After header, with which kubectl would retry ten times before it reports the error. */
     private static final int NO_RETRY = 0;
 
     private StoreFailures() {}

@@ -57,7 +57,7 @@ public final class StoreRequests {
         kinds.follow(served -> stored = stored(served));
     }
 
-    /** Events are served in two groups. The core group is listed first, and names them. */
+    /** Finds the stored resources. Events are served in two groups; they are reported under the core group, which is listed first. */
     private static Stored stored(Kinds served) {
         NavigableMap<Bytes, GroupVersionResource> byPrefix = new TreeMap<>();
         for (ResourceType type : served.resources()) {

@@ -70,7 +70,10 @@ final class StoredForm {
         type(object).ifPresent(type -> Normalizer.normalize(type.schema(), object));
     }
 
-    /** The data of other controllers' revisions is theirs to interpret. */
+    /**
+     * Upgrades a ControllerRevision. The data in the revisions of other controllers is left unchanged, because only those controllers
+     * can interpret it.
+     */
     private static void upgradeRevision(ObjectNode revision) {
         boolean isBuiltIn = Tree.list(revision, "metadata", "ownerReferences").stream()
                 .allMatch(owner -> Tree.text(owner, "apiVersion").equals(APPS));

@@ -58,8 +58,8 @@ public final class StoredValue {
     }
 
     /**
-     * The bytes to store for an object. Some kinds are stored without their null lists, on which the controllers of earlier
-     * releases fail; {@link #toJson} adds them again.
+     * Returns the bytes to store for an object. Some kinds are stored without their null lists, because the controllers of earlier
+     * releases fail on such lists; {@link #toJson} adds the lists again.
      */
     static Bytes toStore(Bytes json) {
         if (WITHOUT_NULLS.stream().noneMatch(json::startsWith) || !json.utf8().contains(":null")) {
@@ -72,8 +72,8 @@ public final class StoredValue {
     }
 
     /**
-     * The bytes to store for an update. An unchanged pod template keeps the form that an earlier release gave it, because that
-     * release's controllers may still be running or may be rolled back to, and they would take another form for a new template.
+     * Returns the bytes to store for an update. An unchanged pod template keeps the form in which an earlier release stored it. That
+     * release's controllers may still be running, or may run again after a rollback, and would treat a different form as a new template.
      */
     public static Bytes updated(Bytes value, StoredObject current) {
         Bytes original = current.original();

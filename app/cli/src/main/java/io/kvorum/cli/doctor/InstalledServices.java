@@ -47,7 +47,7 @@ final class InstalledServices {
                 unit);
     }
 
-    /** OpenRC evaluates the arguments twice. */
+    /** Reads the command line of an OpenRC service. OpenRC evaluates the arguments twice. */
     private static Optional<Invocation> openRc(Path etc, Path script) {
         String name = script.getFileName().toString();
         List<String> words = words(String.join(" ", words(last(COMMAND_ARGS, text(script)))));

@@ -112,7 +112,7 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
         return new Invocation(words, environment, Invocation.usualService(words), "the configuration files only", null);
     }
 
-    /** Supplies the settings that an agent requires, for when its own are unknown. The token is never sent. */
+    /** Returns the settings that an agent requires, for use when the agent's actual settings are unknown. The token is never sent. */
     private static Map<String, String> joinVariables(Path dataDir) {
         return Map.of(
                 "K3S_URL",
@@ -151,7 +151,7 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                 invocation, node, problems.isEmpty() ? config.node().startAnnotations() : Map.of(), redactor);
     }
 
-    /** Unlike a node, this command must not create the ID. */
+    /** Reads the node ID. Unlike a starting node, this command must not create a missing ID. */
     private static String nodeId() {
         String id = InstalledServices.text(Path.of("/etc/rancher/node/id")).strip();
         return id.isEmpty() ? "unassigned" : id;

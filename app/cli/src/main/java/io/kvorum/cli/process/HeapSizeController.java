@@ -19,11 +19,14 @@ public final class HeapSizeController implements AutoCloseable {
     /** Growth that triggers a collection before the next check. */
     private static final long ALERT_GROWTH_BYTES = 48L << 20;
 
-    /** More than a small cluster's startup puts into the old generation. */
+    /** An old generation size that the startup of a small cluster does not reach. */
     private static final long START_BYTES = 128L << 20;
     /** Young collections between two checks that indicate load; an idle server has one every 20 s. */
     private static final long BUSY_COLLECTIONS = 10;
-    /** A lower limit for hysteresis: the same load collects a young generation of twice the size half as often. */
+    /**
+     * The number of young collections that indicates continued load. It is lower for hysteresis: under the same load, a young generation
+     * of twice the size is collected half as often.
+     */
     private static final long STILL_BUSY_COLLECTIONS = 4;
     /** Idle checks before the young generation shrinks. Each resize costs a full collection. */
     private static final int CALM_LOOKS = 6;
@@ -110,12 +113,15 @@ public final class HeapSizeController implements AutoCloseable {
 
     private static long alertBytes(Heap heap) {
         long survived = heap.survivedBytes();
-        // Far from the limit, fewer full collections are worth more garbage.
+        // Far below the heap limit, allow more garbage in exchange for fewer full collections.
         long growth = survived < heap.limitBytes() / 16 ? survived / 2 : survived / 4;
         return survived == 0 ? START_BYTES : survived + Math.max(growth, ALERT_GROWTH_BYTES);
     }
 
-    /** Large objects can fill the old generation up to the heap limit between two checks. */
+    /**
+     * Handles an alert about old generation growth. Large objects can fill the old generation up to the heap limit between two periodic
+     * checks.
+     */
     void alerted(Heap heap) {
         if (!isClosed && heap.oldBytes() >= alertBytes(heap)) {
             heap.collect(true);

@@ -17,10 +17,10 @@ import javax.management.NotificationEmitter;
 final class SerialHeap implements HeapSizeController.Heap {
     private static final String LEAST_FREE = "MinHeapFreeRatio";
     private static final String MAX_FREE = "MaxHeapFreeRatio";
-    /** In percent, because the surviving size varies between collections. */
+    /** Extra free space in the old generation, in percent, because the size that survives varies between collections. */
     private static final int MARGIN = 5;
 
-    /** The JVM rejects 100. Also applies before the first full collection. */
+    /** The maximum free percentage of the old generation; the JVM rejects 100. This value is also used before the first full collection. */
     private static final int MOST = 95;
 
     private final MemoryPoolMXBean old;
@@ -88,7 +88,7 @@ final class SerialHeap implements HeapSizeController.Heap {
     @Override
     public void collect(boolean isYoungLarge) {
         int free = isYoungLarge ? freeForLargeYoung() : 0;
-        // The minimum must never exceed the maximum.
+        // Reset MinHeapFreeRatio first, because it must never exceed MaxHeapFreeRatio.
         set(LEAST_FREE, 0);
         set(MAX_FREE, Math.max(free + 1, maxFree));
         set(LEAST_FREE, Math.max(free, leastFree));

@@ -125,8 +125,8 @@ final class SnapshotFlags {
     }
 
     /**
-     * Finds a snapshot without contacting a server. Searches S3 for {@code --etcd-s3} or an S3 address, unless a local file has that
-     * name; otherwise searches this host.
+     * Finds a snapshot without contacting a server. Searches S3 if {@code --etcd-s3} is set or the text is an S3 address, unless a local
+     * file has that name. Otherwise searches this host.
      */
     ResolvedSnapshot find(String text, PrintWriter err) {
         boolean isInBucket =

@@ -43,7 +43,7 @@ public final class StatusCommand implements Callable<Integer> {
             description = "Data directory (default ${DEFAULT-VALUE})")
     private Path dataDir;
 
-    /** Ignores {@code K3S_URL}, which names the server that this one joined and which may be down. */
+    /** This option ignores {@code K3S_URL}: that variable names the server that this server joined, which may be down. */
     @Option(
             names = {"--server", "-s"},
             defaultValue = "https://127.0.0.1:6443",

@@ -83,7 +83,7 @@ final class TrainingClient implements AutoCloseable {
         return response.body();
     }
 
-    /** Discards the events, until this client is closed. */
+    /** Starts a watch and discards its events until this client is closed. */
     void watch(String path, String query, String accept) {
         var _ = http.sendAsync(
                 request(path + "?watch=true&" + query, accept).build(), HttpResponse.BodyHandlers.discarding());

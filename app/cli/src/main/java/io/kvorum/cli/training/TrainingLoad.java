@@ -31,7 +31,7 @@ final class TrainingLoad {
     private static final String MERGE = "merge-patch+json";
     private static final String STRATEGIC = "strategic-merge-patch+json";
 
-    /** Fits only the nodes of this load, which have no kubelet. */
+    /** A pod spec that can be scheduled only on the nodes that the training creates, which have no kubelet. */
     private static final String POD_SPEC = """
             'nodeSelector':{'training':'true'},'containers':[{'name':'web','image':'registry.example/web:1',
             'ports':[{'name':'http','containerPort':8080}],'env':[{'name':'MODE','value':'training'}],

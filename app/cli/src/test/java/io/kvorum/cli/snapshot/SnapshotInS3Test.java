@@ -112,7 +112,7 @@ class SnapshotInS3Test {
     }
 
     @Test
-    void withS3ANameRefersToTheServersBucket() throws IOException {
+    void withTheS3FlagASnapshotNameRefersToTheServersBucket() throws IOException {
         Said verified = run("verify", "--etcd-s3", "on-demand-h1");
 
         assertThat(verified.exitCode()).describedAs(verified.err()).isZero();

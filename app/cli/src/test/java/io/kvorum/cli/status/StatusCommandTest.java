@@ -32,7 +32,7 @@ final class StatusCommandTest {
     private final StringWriter errors = new StringWriter();
 
     @Test
-    void screenShowsEveryFactWithoutControlCharacters() {
+    void statusOutputShowsEveryFieldWithoutControlCharacters() {
         assertThat(new StatusText(status(new Datastore("etcd", 300L << 20, 2L << 30))).text())
                 .isEqualTo("""
                         Cluster:       degraded (reported by a)

@@ -88,7 +88,7 @@ public final class EtcdPseudoContainer {
         }
     }
 
-    /** Stable on this node for the member's lifetime. */
+    /** Returns the container ID, which does not change on this node during the etcd member's lifetime. */
     public String id() {
         return Sha256.hex("container " + member);
     }

@@ -40,7 +40,10 @@ public record Settings(
                 file);
     }
 
-    /** The node's file takes precedence over the system's, which another Kubernetes distribution may have left behind. */
+    /**
+     * Selects the configuration file. This node's file takes precedence over the system-wide file, which another Kubernetes distribution
+     * may have left behind.
+     */
     private static Path file(Flags flags, Map<String, String> environment) {
         String named = firstOf(flags.config(), environment.getOrDefault("CRI_CONFIG_FILE", ""));
         if (!named.isEmpty()) {

@@ -97,7 +97,7 @@ public final class RawTerminal implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(restorer);
         } catch (IllegalStateException ending) {
-            // the process is exiting and restores it again, which is harmless
+            // the process is exiting and restores the terminal a second time, which is harmless
         }
     }
 }

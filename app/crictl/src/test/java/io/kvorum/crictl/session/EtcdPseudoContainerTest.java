@@ -27,7 +27,7 @@ class EtcdPseudoContainerTest {
     }
 
     @Test
-    void itIsRunningWhileItsPortAcceptsConnections() throws Exception {
+    void etcdContainerIsRunningWhileItsPortAcceptsConnections() throws Exception {
         int port;
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             port = listener.getLocalPort();
@@ -45,7 +45,7 @@ class EtcdPseudoContainerTest {
     }
 
     @Test
-    void theServersCertificatesAreUsedUnlessTheCallerNamesOthers() {
+    void serverCertificatesAreUsedUnlessTheCallerSpecifiesOtherCertificates() {
         EtcdPseudoContainer etcd = EtcdPseudoContainer.find(directory, 1).orElseThrow();
         Path tls = directory.resolve("server/tls/etcd");
 

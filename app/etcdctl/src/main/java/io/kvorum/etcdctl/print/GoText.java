@@ -125,7 +125,7 @@ public final class GoText {
         return "%x".formatted(id);
     }
 
-    /** A member or cluster ID in sentences. */
+    /** Formats a member or cluster ID for use in a message. */
     public static String wideId(long id) {
         return "%16x".formatted(id);
     }

@@ -13,7 +13,7 @@ public final class GoNumbers {
             super(message, null, false, false);
         }
 
-        /** The message, declared non-null. */
+        /** Returns the exception's message, which is never null. */
         public String reason() {
             return String.valueOf(getMessage());
         }

@@ -4,7 +4,7 @@ package io.kvorum.etcdctl.wire;
 public record Credentials(String user, String password) {
     public static final Credentials NONE = new Credentials("", "");
 
-    /** etcd's client authenticates only if both are set. */
+    /** Returns true if both the user name and the password are set. etcd's client authenticates only then. */
     boolean complete() {
         return !user.isEmpty() && !password.isEmpty();
     }

@@ -131,7 +131,10 @@ public final class EtcdConnection implements AutoCloseable {
         throw Status.DEADLINE_EXCEEDED.asRuntimeException();
     }
 
-    /** The deadline for trying one endpoint. The only endpoint gets all the time, because the host may be slow. */
+    /**
+     * Returns the deadline for trying one endpoint. If there is only one endpoint, it gets all the remaining time, because the host may
+     * be slow.
+     */
     private long timeout(long end) {
         long timeout = System.nanoTime() + settings.dialTimeout().toNanos();
         return endpoints.size() == 1 || timeout - end > 0 ? end : timeout;

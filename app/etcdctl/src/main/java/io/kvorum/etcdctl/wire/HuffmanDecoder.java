@@ -16,7 +16,10 @@ final class HuffmanDecoder {
             + "prpprrrsrssssststtrstssssqrsrsstrqprrssqsrrtqrssqqrqsrssprrrsrrs"
             + "vvporsruvvvwwvtuoqvwwvwtqqvvxwwwptpqrqqsrruuttvsvwvvwwwwwxwwwwwv";
 
-    /** The bytes in code order, and for each length its first code and that code's index among the bytes. */
+    /**
+     * The decoding tables: the byte values in the order of their codes and, for each code length, the first code and the index of that
+     * code's byte value.
+     */
     private static final short[] BYTES = new short[END_OF_STRING + 1];
 
     private static final int[] FIRST = new int[LONGEST + 2];

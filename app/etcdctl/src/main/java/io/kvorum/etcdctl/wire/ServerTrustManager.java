@@ -49,7 +49,10 @@ final class ServerTrustManager extends X509ExtendedTrustManager {
         return session != null && holds(server, session.getPeerHost());
     }
 
-    /** A host that ends in a digit may be an IP address, which matches only IP SANs. Names such as {@code node1} are left to the JDK. */
+    /**
+     * Returns true if the certificate contains the exact host name or address. A host that ends in a digit may be an IP address, so it
+     * is compared only with IP SANs; the JDK checks names such as {@code node1}.
+     */
     static boolean holds(X509Certificate server, @Nullable String host) throws CertificateException {
         Collection<List<?>> names = server.getSubjectAlternativeNames();
         if (names == null || host == null || host.isEmpty()) {

@@ -55,7 +55,7 @@ final class TlsFiles {
         }
     }
 
-    /** For regular gRPC channels. */
+    /** Returns the TLS credentials for regular gRPC channels. */
     ChannelCredentials credentials() {
         TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
         if (trust != null) {
@@ -97,7 +97,7 @@ final class TlsFiles {
         return new ClientKeyManager(chain, PrivateKeyFile.read(Path.of(settings.key())));
     }
 
-    /** A file may contain more CAs after the leaf's chain, for example after a CA rotation. */
+    /** Returns the leaf's chain up to its root. The file may contain more CAs after that chain, for example after a CA rotation. */
     private static List<X509Certificate> upToRoot(Collection<? extends Certificate> file) {
         List<X509Certificate> chain = new ArrayList<>();
         for (Certificate each : file) {

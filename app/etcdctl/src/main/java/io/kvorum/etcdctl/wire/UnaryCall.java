@@ -100,7 +100,10 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
         end(status, new Metadata());
     }
 
-    /** The server also knows the deadline, and may reset the call before the client notices that it has passed. */
+    /**
+     * Returns true if the deadline ended the call. The server also knows the deadline, and may reset the call before the client notices
+     * that the deadline has passed.
+     */
     private boolean isCutOff(Status status) {
         return status.getCode() == Status.Code.CANCELLED && deadline != null && deadline.isExpired();
     }

@@ -96,8 +96,8 @@ final class UnaryConnection implements AutoCloseable {
     }
 
     /**
-     * Waits for the server's first frame. A proxy accepts connections for a server that is down, and a server rejects a client
-     * certificate only after the handshake.
+     * Waits for the server's first frame. An established connection is not enough: a proxy accepts connections for a server that is
+     * down, and a server rejects a client certificate only after the handshake.
      */
     void awaitServer(long end) throws IOException {
         out.flush();
@@ -106,7 +106,9 @@ final class UnaryConnection implements AutoCloseable {
         }
     }
 
-    /** Returns true if the server is still connected; the last call may be hours ago. Pings it unless a call is in flight. */
+    /**
+     * Returns true if the server is still connected; the last call may have been hours ago. Pings the server unless a call is in flight.
+     */
     boolean isAlive(long end) {
         if (lastStream > 0 && claim()) {
             try {

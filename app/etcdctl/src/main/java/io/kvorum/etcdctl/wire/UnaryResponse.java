@@ -19,7 +19,10 @@ final class UnaryResponse {
     private static final int PREFIX = 5;
     private static final List<String> PROXY_LACKS_SERVER = List.of("429", "502", "503", "504");
 
-    /** Not concatenated, because a response may contain the whole store and a command has little memory. */
+    /**
+     * The received parts of the message. They are not concatenated, because a response may contain the whole store and a command has
+     * little memory.
+     */
     private final List<InputStream> pieces = new ArrayList<>();
 
     private int bytes;
@@ -90,7 +93,7 @@ final class UnaryResponse {
         return trailers;
     }
 
-    /** Can be read only once. */
+    /** Returns the response message as a stream, which can be read only once. */
     InputStream message() {
         return message;
     }

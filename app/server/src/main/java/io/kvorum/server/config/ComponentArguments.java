@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Declares the supported keys of {@code --kube-apiserver-arg} and similar flags; any other key causes a warning. The kubelet's
- * come from {@link KubeletOptions}. The other components parse their values themselves, so a default here only documents
- * theirs. Stateless.
+ * Declares the supported keys of {@code --kube-apiserver-arg} and similar flags; any other key causes a warning. The kubelet's keys come
+ * from {@link KubeletOptions}. The other components parse their values themselves, so a default declared here only documents the
+ * component's own default. Stateless.
  */
 final class ComponentArguments {
     private ComponentArguments() {}

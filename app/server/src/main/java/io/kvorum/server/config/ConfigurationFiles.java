@@ -98,7 +98,7 @@ public final class ConfigurationFiles {
                 } else if (!appends
                         && !option.isRepeatable()
                         && !document.texts(key, value).isEmpty()) {
-                    values.remove(option.name()); // a later file resets it with ""
+                    values.remove(option.name()); // a later file can reset the option with ""
                 }
             } catch (ConfigurationProblems e) {
                 problems.addAll(e.problems());

@@ -71,7 +71,7 @@ public record Option<T>(
                 .toList();
     }
 
-    /** Returns the description of a valid value, which completes "must be". */
+    /** Returns the description of a valid value, which follows "must be" in error messages. */
     String expected() {
         return type.expected().replace(OptionType.DEFAULT, shownDefault);
     }

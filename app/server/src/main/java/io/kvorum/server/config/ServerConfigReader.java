@@ -341,7 +341,7 @@ public final class ServerConfigReader {
                 pods, services, ports.first(), ports.last(), dns, settings.get(ServerOptions.CLUSTER_DOMAIN));
     }
 
-    /** The API server argument overrides the flag, as in K3s. */
+    /** Returns the node port range. The API server argument overrides the flag, as in K3s. */
     private PortRange nodePorts(Map<String, String> apiServerArguments) {
         Option<PortRange> option = ServerOptions.SERVICE_NODE_PORT_RANGE;
         PortRange ofFlag = settings.get(option);
@@ -381,7 +381,7 @@ public final class ServerConfigReader {
         }
     }
 
-    /** A key without a value means {@code true}, as in the upstream components. */
+    /** Returns a component's arguments by key. A key without a value means {@code true}, as in the upstream components. */
     private Map<String, String> arguments(Option<String> option) {
         Map<String, String> map = new TreeMap<>();
         for (String argument : settings.list(option)) {

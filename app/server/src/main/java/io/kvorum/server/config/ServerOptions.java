@@ -275,7 +275,7 @@ public final class ServerOptions {
             .help("Time between test restores of the newest snapshot; 0 disables them");
 
     static final Option<Boolean> ETCD_S3 = S3.flag("etcd-s3", BOOLEAN).help("Upload snapshots to S3");
-    /** By the name of the {@link S3Option}, which {@code etcd-snapshot} shares. */
+    /** The S3 options, keyed by the name of their {@link S3Option}. {@code etcd-snapshot} uses the same options. */
     static final Map<String, Option<String>> ETCD_S3_OPTIONS = s3Options();
 
     private ServerOptions() {}

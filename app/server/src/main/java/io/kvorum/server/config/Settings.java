@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The merged values of all options. Flags override configuration files, which override environment variables. The install script
- * moves secret flags into variables, because any user can read a command line; those keep the precedence of flags. Not thread-safe.
+ * The merged values of all options. Flags override configuration files, which override environment variables. The install script moves
+ * secret flags into environment variables, because any user can read a command line; these variables keep the precedence of flags. Not
+ * thread-safe.
  */
 public final class Settings {
     private static final String HIDDEN_FLAGS = "KVORUM_HIDDEN_FLAGS";

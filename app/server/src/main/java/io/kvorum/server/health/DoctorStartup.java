@@ -31,7 +31,7 @@ final class DoctorStartup {
         return new ServerReport(DoctorSettings.profile(context.config()), members, others);
     }
 
-    /** A member's name is its node's name and a random suffix. */
+    /** Converts a member for the report. A member's name is its node's name followed by a random suffix. */
     private static ServerReport.Member member(ClusterMember member) {
         String address = member.peerUrls().stream()
                 .map(url -> DoctorSettings.host(URI.create(url)))

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the components that report health. The server serves their routes, and starts them once it listens, which may be
- * without a quorum. */
+/**
+ * Creates the components that report health. The server serves their routes, and starts the components as soon as it listens, even if
+ * the datastore has no quorum.
+ */
 public final class HealthComponents {
     private HealthComponents() {}
 

@@ -28,7 +28,10 @@ final class StatusPageStartup {
         return List.of(new StatusPage(url(context.config()), sources, context.clock()));
     }
 
-    /** Avoids the advertised and the virtual address, which may lead to another server. */
+    /**
+     * Returns the URL of this server's status page. Does not use the advertised address or the virtual IP, which may lead to another
+     * server.
+     */
     private static URI url(ServerConfig config) {
         String bound = config.listener().bindAddress();
         String host = ALL_ADDRESSES.contains(bound) ? config.node().address() : bound;

@@ -31,7 +31,7 @@ public final class C2CompilerPriority {
 
     private C2CompilerPriority() {}
 
-    /** Changes nothing if the kernel rejects the call. */
+    /** Lowers the priority of the compiler threads. Changes nothing if the kernel rejects the call. */
     public static void giveWay() {
         List<Integer> threads = threads(Path.of("/proc/self/task"));
         if (!threads.isEmpty()) {

@@ -8,7 +8,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for the clock to be set before a new cluster's CAs are created. Dated 1970, they would expire when it is set. Stateless. */
+/**
+ * Waits for the clock to be set before a new cluster's CAs are created. CAs dated 1970 would expire as soon as the clock is set.
+ * Stateless.
+ */
 public final class ClockCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ClockCheck.class);
     private static final Instant EARLIEST = Instant.parse("2024-01-01T00:00:00Z");

@@ -53,7 +53,7 @@ public final class LocalHost {
         }
     }
 
-    /** Uses K3s's file, so that a host keeps its ID and therefore its node name. */
+    /** Returns the node ID. Uses the same file as K3s, so that a host keeps its ID and therefore its node name. */
     static String nodeId(Path file, RandomGenerator random) {
         try {
             String present = Files.exists(file) ? Files.readString(file).strip() : "";
@@ -78,7 +78,7 @@ public final class LocalHost {
                         () -> new OperatorError("this host has no IPv4 address other than loopback; set --node-ip"));
     }
 
-    /** Connecting a datagram socket looks up the route and sends nothing. */
+    /** Returns the local address of the default route. Connects a datagram socket for this, which looks up the route and sends nothing. */
     private static Optional<String> addressOfDefaultRoute() {
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral("198.51.100.1"), 9));
@@ -91,7 +91,10 @@ public final class LocalHost {
         }
     }
 
-    /** If the default route uses this interface, returns the same address as without {@code --flannel-iface}. */
+    /**
+     * Returns the address of the interface. If the default route uses this interface, the result is the same as without {@code
+     * --flannel-iface}.
+     */
     private static Optional<String> addressOf(String interfaceName) {
         try {
             Command list = Command.of(

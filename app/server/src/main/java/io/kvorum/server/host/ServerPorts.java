@@ -19,7 +19,7 @@ public final class ServerPorts {
 
     private ServerPorts() {}
 
-    /** Fails early, before any file is changed. The listener binds the port only when it is ready to serve. */
+    /** Fails if the port is in use, before any file is changed. The listener itself binds the port only when it is ready to serve. */
     public static void rejectTaken(ServerConfig.Listener listener) {
         PortProbe.requireFree(new InetSocketAddress(listener.bindAddress(), listener.port()));
     }

@@ -15,7 +15,10 @@ final class BundledImages {
 
     private BundledImages() {}
 
-    /** A missing distribution directory, as in a development tree, is not an error: the images may come from elsewhere. */
+    /**
+     * Installs the image archives. A missing distribution directory, as in a development tree, is not an error: the images may come from
+     * elsewhere.
+     */
     static void provide(Path distributionImages, Path agentImages) {
         if (!Files.isDirectory(distributionImages)) {
             return;

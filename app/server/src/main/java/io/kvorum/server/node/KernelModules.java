@@ -28,9 +28,10 @@ final class KernelModules {
     }
 
     /**
-     * Empty if the host has neither a list of modules nor the kernel's configuration, as in a container.
+     * Returns whether the module is available; empty if the host has neither a list of modules nor the kernel's configuration, as in a
+     * container.
      *
-     * @param option its name in the kernel's configuration
+     * @param option the module's name in the kernel's configuration
      */
     Optional<Boolean> has(String module, String option) {
         if (Files.exists(host.resolve("sys/module").resolve(module))) {
@@ -39,7 +40,7 @@ final class KernelModules {
         if (!index.isEmpty()) {
             return Optional.of(index.contains("/" + module + ".ko"));
         }
-        // Without the list, no module can be loaded.
+        // Without the list of modules, no module can be loaded.
         try (InputStream configuration = new GZIPInputStream(Files.newInputStream(host.resolve("proc/config.gz")))) {
             return Optional.of(new String(configuration.readAllBytes(), StandardCharsets.UTF_8)
                     .contains("\nCONFIG_" + option + "=y"));
@@ -48,7 +49,7 @@ final class KernelModules {
         }
     }
 
-    /** Empty if the file cannot be read. */
+    /** Returns the file's content, or the empty string if the file cannot be read. */
     static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             // Files in /proc/sys return their content to the first read only.

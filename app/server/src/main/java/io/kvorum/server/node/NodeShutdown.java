@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Graceful node shutdown. The init system stops the service before it stops the network and kills what is left, so the kubelet
- * stops its pods then. If only the service is stopped or restarted, pods keep running. Closed before the kubelet is.
+ * Implements graceful node shutdown. When the host shuts down, the init system stops the service before it stops the network and kills
+ * the remaining processes, so the kubelet stops its pods when the service stops. If only the service is stopped or restarted, pods keep
+ * running. Closed before the kubelet.
  */
 public final class NodeShutdown implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);

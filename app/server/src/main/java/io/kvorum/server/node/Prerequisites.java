@@ -162,7 +162,7 @@ public final class Prerequisites {
                         + " sed -i 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config");
     }
 
-    /** systemd has this link for each running unit. */
+    /** Checks whether firewalld is running, by a link that systemd keeps for each running unit. */
     private Optional<Finding> firewalld() {
         return warnIf(
                 Files.isSymbolicLink(host.resolve("run/systemd/units/invocation:firewalld.service")),

@@ -17,7 +17,10 @@ final class ProxyMetricsAddress {
 
     private ProxyMetricsAddress() {}
 
-    /** Returns empty if the value is empty, which disables the listener, or invalid, which is logged and does not stop the node. */
+    /**
+     * Returns the metrics address. Returns empty for an empty value, which disables the listener. Also returns empty for an invalid
+     * value, which is logged and does not stop the node.
+     */
     static Optional<InetSocketAddress> of(Map<String, String> proxyArguments) {
         String value = proxyArguments.getOrDefault("metrics-bind-address", "127.0.0.1");
         if (value.isEmpty()) {

@@ -22,7 +22,7 @@ import javax.net.ssl.KeyManager;
  */
 public record RegistryMirrorStartup(
         KubeletConfig.Listener listener, KeyManager identity, List<X509Certificate> serverAuthorities, Kubelet agent) {
-    /** Call after the container runtime has started. */
+    /** Starts the registry mirror. Call it after the container runtime has started. */
     public void start(ShutdownStack parts, NodeRuntime runtime) throws InterruptedException {
         var self = new ImageMirror.NodeIdentity(
                 listener.bindAddress(),

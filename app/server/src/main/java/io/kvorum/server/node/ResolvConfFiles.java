@@ -24,7 +24,7 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
     private static final List<Path> MACHINE =
             List.of(Path.of("/etc/resolv.conf"), Path.of("/run/systemd/resolve/resolv.conf"));
 
-    /** The same as in K3s. */
+    /** The public name servers that K3s also uses. */
     private static final List<String> PUBLIC_SERVERS = List.of("nameserver 8.8.8.8", "nameserver 2001:4860:4860::8888");
 
     /**
@@ -88,7 +88,7 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
         }
     }
 
-    /** Keeps the host's search domains and options. */
+    /** Writes the substitute resolv.conf, with the host's search domains and options. */
     private static void write(Path substitute, Path own) {
         List<String> lines = new ArrayList<>(lines(own).stream()
                 .filter(line -> !line.strip().startsWith("nameserver"))

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public record HelmControllerStartup(ServerConfig config) {
     private static final List<String> PROXIES = List.of("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy");
 
-    /** Returns its CustomResourceDefinitions in YAML. */
+    /** Returns the Helm controller's CustomResourceDefinitions in YAML. */
     public List<String> definitions() {
         return isWanted() ? List.of(HelmChartController.definitions()) : List.of();
     }

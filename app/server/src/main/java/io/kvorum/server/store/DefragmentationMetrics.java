@@ -21,7 +21,7 @@ final class DefragmentationMetrics {
                 registry);
     }
 
-    /** SQLite has no failed runs, because a failed step is retried within the run. */
+    /** Registers the metrics for SQLite. SQLite has no failed runs, because a failed step is retried within the run. */
     static void register(FileShrinker shrinker, PrometheusRegistry registry) {
         register(counter -> counter.call((double) shrinker.runs(), "success"), shrinker::reclaimedBytes, registry);
     }

@@ -97,7 +97,7 @@ public final class EmbeddedEtcd implements ServerStore {
         return new EtcdMembership(config.serverDirectory(), store(), member);
     }
 
-    /** The other servers may still be down. This server then serves reads from its local data until they return. */
+    /** Waits for a leader. If the other servers are still down, this server serves reads from its local data until they return. */
     private void awaitLeader() throws InterruptedException {
         if (EmbeddedStoreStartup.awaitLeader(store(), LEADER_LIMIT)) {
             StoreOrigin.markVoted(directory());
@@ -113,7 +113,10 @@ public final class EmbeddedEtcd implements ServerStore {
         return Objects.requireNonNull(store);
     }
 
-    /** Waits for a defragmentation, because a scheduled snapshot is not retried. Each attempt waits for the request timeout. */
+    /**
+     * Returns the content for a snapshot. Waits for a running defragmentation to finish, because a scheduled snapshot is not retried.
+     * Each attempt waits up to the request timeout.
+     */
     @Override
     public PointInTimeContent content() {
         long deadline = System.nanoTime() + DEFRAGMENTATION_LIMIT.toNanos();

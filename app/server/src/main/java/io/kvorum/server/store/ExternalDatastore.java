@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ExternalDatastore implements ServerStore {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalDatastore.class);
-    /** This host may boot before the database host. */
+    /** The time to wait for the datastore at startup, because this host may boot before the database host. */
     private static final Duration CONTACT_LIMIT = Duration.ofMinutes(5);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ public final class ExternalDatastore implements ServerStore {
     private final InstantSource clock;
     private final MigrationRequest changeOver;
     private @Nullable Store store;
-    /** The etcd API's addresses, if another process used one of them at startup. Written before requests arrive. */
+    /** The etcd API's addresses if another process was using one of them at startup; otherwise empty. Written before requests arrive. */
     private volatile List<InetSocketAddress> missingPorts = List.of();
 
     private volatile String toldObstacle = "";
@@ -118,7 +118,7 @@ public final class ExternalDatastore implements ServerStore {
         String token = config.tokens().token();
         boolean isNew = !shared.take(token, clock.instant());
         ServerFiles files = ServerFiles.ensure(config, self, isNew, clock);
-        files.certificates().awaitServiceAccountKeys(); // the other servers need the key too
+        files.certificates().awaitServiceAccountKeys(); // the other servers also need the service account key
         if (isNew && !shared.put(files.token().password())) {
             shared.take(token, clock.instant());
             return ServerFiles.ensure(config, self, false, clock);
@@ -163,7 +163,7 @@ public final class ExternalDatastore implements ServerStore {
                 new DatastoreMembership.SoleServer(config.node().address(), this::letOthersJoin));
     }
 
-    /** Requests the migration, and returns the message for a joining server, which keeps retrying. */
+    /** Requests the migration from SQLite to embedded etcd, and returns the message for a joining server, which keeps retrying. */
     String letOthersJoin() {
         return changeOver()
                 .map(
@@ -176,7 +176,7 @@ public final class ExternalDatastore implements ServerStore {
     /**
      * Requests a migration to embedded etcd, if one is possible.
      *
-     * @return the reason why it is not; empty if it was requested
+     * @return the reason why a migration is not possible; empty if the migration was requested
      */
     private synchronized Optional<String> changeOver() {
         Optional<String> obstacle = changeOver.isOrdered() ? Optional.empty() : obstacle();
@@ -203,7 +203,10 @@ public final class ExternalDatastore implements ServerStore {
                         sizeBytes()));
     }
 
-    /** Another process may have used the port since before this server offered the etcd API, so the server can run without it. */
+    /**
+     * Starts the etcd API. If that fails, the server continues without the etcd API, because another process may have been using the
+     * port since before this server offered that API.
+     */
     private void startEtcdShim(ServerFiles files) {
         EtcdServerConfig served = EtcdApiStartup.config(
                 config.controlPlane(),
@@ -268,7 +271,10 @@ public final class ExternalDatastore implements ServerStore {
         return !datastore.isShared() && changeOver.isOrdered();
     }
 
-    /** A stopped datastore, for example after a failed sync, needs a restart. An unreachable one recovers without it. */
+    /**
+     * Throws if the datastore has stopped, for example after a failed sync, because it then needs a restart. An unreachable datastore
+     * recovers without a restart.
+     */
     @Override
     public void rejectStopped() {
         if (store instanceof SqlStore database) {

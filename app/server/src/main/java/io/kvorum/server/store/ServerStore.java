@@ -19,13 +19,13 @@ public interface ServerStore {
     ServerFiles prepare() throws InterruptedException;
 
     /**
-     * Returns when the datastore serves at least reads.
+     * Opens the datastore, and returns when it serves at least reads.
      *
-     * @throws io.kvorum.model.OperatorError if it cannot be opened
+     * @throws io.kvorum.model.OperatorError if the datastore cannot be opened
      */
     ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException;
 
-    /** Valid after {@link #open}. */
+    /** Returns the store. Call it only after {@link #open}. */
     Store store();
 
     /** Returns the current content for a snapshot. Not supported for a datastore on other hosts. */

@@ -42,7 +42,7 @@ class ResolvConfFilesTest {
     /** For example, Pi-hole or dnsmasq on the node. Cluster DNS still queries it, and so resolves names that only it knows. */
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1", "fe80::1", "fe80::1%eth0", "0.0.0.0"})
-    void podsFallBackToPublicServersAndClusterDnsKeepsTheNodes(String server) throws IOException {
+    void podsFallBackToPublicDnsServersAndClusterDnsKeepsTheNodesResolvers(String server) throws IOException {
         Path own = file("own", "search home.example\nnameserver " + server + "\n");
 
         ResolvConfFiles chosen = choose(own, directory.resolve("missing"));

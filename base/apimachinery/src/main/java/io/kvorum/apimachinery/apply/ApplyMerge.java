@@ -10,11 +10,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Merges an apply configuration into an object, and removes the fields that it no longer contains. Stateless. */
+/**
+ * Merges an apply configuration into an object, and removes the previously applied fields that the configuration no longer contains.
+ * Stateless.
+ */
 final class ApplyMerge {
     private ApplyMerge() {}
 
-    /** Returns a new tree. A null replaces a leaf, but leaves a granular map or list as it is, since others may own its content. */
+    /**
+     * Returns a new tree with the applied values merged into the live value. An applied null replaces a leaf, but leaves a granular map
+     * or list unchanged, because other managers may own its content.
+     */
     static JsonNode merge(@Nullable JsonNode live, JsonNode applied, OwnershipSchema shape) {
         boolean isNull = applied.isNull();
         if (live instanceof ObjectNode object
@@ -38,7 +44,10 @@ final class ApplyMerge {
         return applied.deepCopy();
     }
 
-    /** The applied elements come in their order. The others keep theirs, and precede the next element that both lists have. */
+    /**
+     * Merges two lists. The applied elements keep the order of the configuration. The other live elements keep their order too, and each
+     * is placed before the next element that both lists contain.
+     */
     private static ArrayNode lists(ArrayNode live, JsonNode applied, OwnershipSchema shape) {
         Map<String, List<JsonNode>> before = shape.elements(live);
         Map<String, List<JsonNode>> wanted = shape.elements(applied);
@@ -77,8 +86,8 @@ final class ApplyMerge {
     }
 
     /**
-     * Removes, in place, what was applied before and has no owner now. A struct is kept by any owned field in it; a list element or
-     * map entry only by a manager that owns the element itself.
+     * Removes, in place, the fields that were applied before and have no owner now. A struct is kept if any field in it has an owner. A
+     * list element or map entry is kept only if a manager owns the element or entry itself.
      */
     static void prune(JsonNode value, FieldSet before, FieldSet owned, OwnershipSchema shape) {
         if (value instanceof ObjectNode object && shape.isGranular()) {

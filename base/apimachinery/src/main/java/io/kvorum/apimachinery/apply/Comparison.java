@@ -95,7 +95,7 @@ record Comparison(FieldSet changed, FieldSet removed) {
         }
     }
 
-    /** Elements that share a key are compared, and owned, as one value. */
+    /** Compares two lists. Elements that share a key are compared and owned as one value. */
     private void lists(Map<String, List<JsonNode>> before, Map<String, List<JsonNode>> after, OwnershipSchema item) {
         Set<String> elements = new LinkedHashSet<>(before.keySet());
         elements.addAll(after.keySet());

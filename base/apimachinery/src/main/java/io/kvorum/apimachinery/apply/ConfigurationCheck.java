@@ -18,7 +18,7 @@ final class ConfigurationCheck {
 
     private ConfigurationCheck() {}
 
-    /** Each as {@code .spec.more: field not declared in schema}. */
+    /** Returns the schema violations, each in a form such as {@code .spec.more: field not declared in schema}. */
     static List<String> problems(JsonNode configuration, OwnershipSchema shape) {
         ConfigurationCheck check = new ConfigurationCheck();
         check.value(configuration, shape, "");

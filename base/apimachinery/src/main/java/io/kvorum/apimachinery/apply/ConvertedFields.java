@@ -2,7 +2,10 @@ package io.kvorum.apimachinery.apply;
 
 import io.kvorum.apimachinery.type.ResourceType;
 
-/** Fields that have different names in two versions of a built-in type. Changing one changes the other. Stateless. */
+/**
+ * The fields that have different names in two versions of a built-in type. A change to such a field in one version also changes it in
+ * the other version. Stateless.
+ */
 final class ConvertedFields {
     private static final String AUTOSCALERS = "horizontalpodautoscalers.autoscaling";
     private static final String SPEC = PathElement.field("spec");

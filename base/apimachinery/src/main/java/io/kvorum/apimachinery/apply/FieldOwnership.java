@@ -71,7 +71,10 @@ public final class FieldOwnership {
         return owners.toJson();
     }
 
-    /** The fields that every object of the type has: its creator owns their content, but has not added them. */
+    /**
+     * Returns the fields that every object of the type has. An object's creator owns the content of these fields, but does not count as
+     * having added the fields themselves.
+     */
     private static ObjectNode zeroObject(ResourceType type) {
         ObjectNode zero = Tree.object();
         Normalizer.normalize(type.schema(), zero);
@@ -90,7 +93,7 @@ public final class FieldOwnership {
         return managedFields(before);
     }
 
-    /** The object's own array, or an empty one. */
+    /** Returns the object's managedFields array, or an empty array if the object has no managedFields. */
     public static ArrayNode managedFields(ObjectNode object) {
         return Tree.at(object, "metadata", MANAGED_FIELDS) instanceof ArrayNode entries ? entries : Tree.array();
     }
@@ -123,7 +126,7 @@ public final class FieldOwnership {
 
     private static boolean isWritable(ResourceType type, FieldManager manager, String field) {
         if (field.equals("spec") && type.id().qualified().equals("certificatesigningrequests.certificates.k8s.io")) {
-            return false; // an update cannot change it, so it has no owner
+            return false; // an update cannot change this field, so the field has no owner
         }
         return switch (manager.subresource()) {
             case "status", "approval" -> field.equals("status") || field.equals("metadata");

@@ -98,7 +98,7 @@ final class FieldSet {
         children.remove(element);
     }
 
-    /** Replaces the parts of a list or map that the schema has made atomic by the whole. */
+    /** If the schema has made a list or map atomic, replaces the paths inside it with the path of the whole list or map. */
     void collapseAtomic(OwnershipSchema shape) {
         children.forEach((element, child) -> {
             if (!child.hasChildren()) {

@@ -20,7 +20,10 @@ final class LastApplied {
 
     private LastApplied() {}
 
-    /** The fields that client-side apply has set and that still have that value: kubectl takes them over without a conflict. */
+    /**
+     * Returns the fields that still have the value that client-side apply set. kubectl takes ownership of these fields without a
+     * conflict.
+     */
     static FieldSet unchangedFields(ObjectNode live, OwnershipSchema shape) {
         JsonNode last;
         try {
@@ -36,7 +39,10 @@ final class LastApplied {
         return Comparison.fieldsOf(last, shape).removeAll(since.changed()).removeAll(since.removed());
     }
 
-    /** Updates the annotation of an object that has one; removes it if the annotations would exceed their size limit. */
+    /**
+     * Updates the last-applied annotation if the object has one. Removes that annotation if the object's annotations would exceed their
+     * size limit.
+     */
     static void update(ObjectNode object, ObjectNode configuration) {
         if (!(Tree.at(object, "metadata", "annotations") instanceof ObjectNode annotations)
                 || Tree.text(annotations, ANNOTATION).isEmpty()) {
@@ -54,7 +60,7 @@ final class LastApplied {
         }
     }
 
-    /** As kubectl writes it, so that its next client-side apply finds no difference. */
+    /** Escapes the JSON as kubectl does, so that kubectl's next client-side apply finds no difference. */
     private static String escaped(String json) {
         return json.replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
     }

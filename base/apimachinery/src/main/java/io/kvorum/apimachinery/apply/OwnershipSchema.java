@@ -123,7 +123,7 @@ record OwnershipSchema(
         return keys;
     }
 
-    /** A required string or number of a built-in type defaults to its zero value. */
+    /** Returns the field's default. A required string or number of a built-in type defaults to its zero value. */
     private Optional<JsonNode> defaultOf(Field field) {
         String json = field.traits().defaultJson();
         if (json == null && !isCustom && field.isRequired() && field.type() instanceof FieldType.Scalar scalar) {

@@ -4,10 +4,10 @@ import io.kvorum.apimachinery.type.ResourceType;
 import java.util.List;
 
 /**
- * The effect of a write to the {@code status} subresource on metadata, which upstream decides kind by kind.
+ * The effect of a write to the {@code status} subresource on metadata, which upstream defines separately for each kind.
  *
- * @param stored the fields of metadata that the write changes
- * @param owned those that the writer comes to own
+ * @param stored the metadata fields that the write changes
+ * @param owned the metadata fields of which the writer becomes an owner
  */
 public record StatusMetadata(List<String> stored, List<String> owned) {
     /** The fields of metadata that clients set. */

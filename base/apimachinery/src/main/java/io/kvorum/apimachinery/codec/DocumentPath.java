@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 record DocumentPath(@Nullable DocumentPath parent, String name, boolean isIndex) {
     static final DocumentPath ROOT = new DocumentPath(null, "", false);
 
-    /** Longer than any valid key; paths are repeated in messages. */
+    /** The maximum length of a name in a path, because paths are repeated in messages. Every valid key is shorter. */
     private static final int MAX_NAME_CHARS = 320;
 
     DocumentPath field(String field) {

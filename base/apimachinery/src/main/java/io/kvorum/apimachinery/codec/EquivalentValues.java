@@ -21,7 +21,7 @@ public final class EquivalentValues {
     }
 
     /**
-     * Keeps the stored form of each value that upstream would not tell from the new one: {@code 1.125} for {@code 1125m}, or a null
+     * Keeps the stored form of each value that upstream treats as equal to the new value: {@code 1.125} for {@code 1125m}, or a null
      * list for an empty one.
      *
      * @return whether a quantity has the same amount in another format, such as 1073741824 for 1Gi; upstream stores the new format
@@ -32,7 +32,7 @@ public final class EquivalentValues {
         return values.hasOtherFormat;
     }
 
-    /** A copy of {@code old} in which each quantity of the same amount has the format that it has in {@code next}. */
+    /** Returns a copy of {@code old} in which each quantity whose amount is unchanged has the same format as in {@code next}. */
     public static ObjectNode reformatted(String schema, ObjectNode old, ObjectNode next) {
         ObjectNode copy = old.deepCopy();
         new EquivalentValues(true).align(schema, copy, next);

@@ -101,7 +101,7 @@ final class JsonReader {
         return text;
     }
 
-    /** A number out of range would become infinity, which JSON cannot represent. */
+    /** Parses a floating-point number. A number out of range would become infinity, which JSON cannot represent. */
     private static JsonNode fraction(JsonParser parser) {
         double value = parser.getDoubleValue();
         if (Double.isInfinite(value)) {

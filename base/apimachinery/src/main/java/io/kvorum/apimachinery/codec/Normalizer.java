@@ -33,17 +33,21 @@ public final class Normalizer {
         this.isForRequest = isForRequest;
     }
 
-    /** Gives the object the form in which it is stored and served; in a custom type, only 1.0 becomes 1. */
+    /**
+     * Gives the object the form in which it is stored and served. In a custom resource, only converts whole numbers such as 1.0 to
+     * integers.
+     */
     public static void normalize(String schema, ObjectNode object) {
         if (GoFields.BUILT_IN.struct(schema) == null) {
             WholeNumbers.in(object);
             return;
         }
-        // Upstream stores definitions as JSON, which unlike protobuf distinguishes an empty list from null.
+        // Upstream stores CustomResourceDefinitions as JSON, which unlike protobuf distinguishes an empty list from
+        // null.
         (schema.startsWith(DEFINITION_TYPES) ? FOR_REQUESTS : FOR_STORAGE).object(schema, object);
     }
 
-    /** As {@link #normalize}, but an always-written list that is empty stays a list, so that its field manager owns it. */
+    /** Like {@link #normalize}, but keeps an empty list in a field that Go always writes, so that the field manager owns the list. */
     public static void normalizeRequest(String schema, ObjectNode object) {
         FOR_REQUESTS.object(schema, object);
     }
@@ -96,7 +100,10 @@ public final class Normalizer {
         return true;
     }
 
-    /** Such a field counts as set while its request is processed, and is then written as null. Object metadata omits it. */
+    /**
+     * Returns true for an optional time field that holds the zero time. Such a field counts as set while the request is processed, and
+     * is then written as null. Returns false for object metadata, which omits such a field.
+     */
     private static boolean isPointerToZeroTime(Struct struct, Field field, JsonNode value) {
         return field.type() instanceof Scalar scalar
                 && (scalar.form() == Form.TIME || scalar.form() == Form.MICRO_TIME)

@@ -130,7 +130,7 @@ public final class ObjectCodec {
         return shown < body.length ? start + " ..." : start;
     }
 
-    /** Only built-in types get their kind and apiVersion from the URL. */
+    /** Requires a custom resource to state its kind and apiVersion. Only built-in types get them from the URL. */
     private void requireIdentityOfCustomResource(ObjectNode object, byte[] body, DecodeTarget target) {
         boolean isCustom = catalogue
                 .schema(target.schema())

@@ -67,7 +67,7 @@ final class SchemaCoercion {
                 if (name.equals("managedFields")
                         && value.isEmpty()
                         && at.indexed().equals("metadata")) {
-                    // Clears the managers, whereas an absent list keeps them.
+                    // This list clears the field managers, whereas an absent list keeps them.
                     object.putArray(name).addObject();
                 } else if (keeps == Keeps.VALUES && isLeftOut(value, field.get(), schemaName)) {
                     object.remove(name);

@@ -44,7 +44,7 @@ final class YamlReader {
     }
 
     /**
-     * Skips empty documents.
+     * Reads all documents, skipping empty ones.
      *
      * @throws Document.Unreadable on a syntax error
      */
@@ -84,7 +84,7 @@ final class YamlReader {
         return new Composer(settings, new BoundedYamlParser(new ParserImpl(settings, reader), limits));
     }
 
-    /** Converts one document. It counts again, because an alias repeats its target. */
+    /** Converts one document. Counts the values again, because each alias repeats the values of its target. */
     private static final class Conversion {
         private final Limits limits;
         private final List<String> duplicates = new ArrayList<>();

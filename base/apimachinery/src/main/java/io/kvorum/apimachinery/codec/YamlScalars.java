@@ -19,7 +19,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  */
 final class YamlScalars {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    /** Parsing a number takes time that grows with the square of its length. */
+    /** The maximum length of a number, because parsing time grows with the square of the length. */
     private static final int MAX_NUMBER_CHARS = 1000;
 
     private static final Set<String> NULL = Set.of("", "~", "null", "Null", "NULL");

@@ -77,7 +77,7 @@ final class AggregatedList {
         ResourceList.putWords(node, "verbs", part.verbs());
     }
 
-    /** Group and version stay empty where they are a built-in resource's own, as upstream's do. */
+    /** Sets the kind. As in upstream, the group and version stay empty if they equal those of the built-in resource. */
     private static void fillKind(ObjectNode node, GroupVersionKind kind, ResourceType type) {
         boolean isBuiltIn =
                 type.schema().startsWith("io.k8s.api") || type.schema().startsWith("io.k8s.kube-aggregator.");

@@ -1,6 +1,9 @@
 package io.kvorum.apimachinery.naming;
 
-/** Checks names as the regular expressions that {@link Names} quotes do, which are too slow for every name of every write. Stateless. */
+/**
+ * Checks names without regular expressions, which are too slow for every name of every write. The checks are equivalent to the
+ * expressions that {@link Names} quotes. Stateless.
+ */
 final class NameSyntax {
     private NameSyntax() {}
 
@@ -37,7 +40,7 @@ final class NameSyntax {
         return value.isEmpty() || isQualified(value);
     }
 
-    /** The part of a qualified name that follows its prefix. */
+    /** Returns true if the text is valid as the part of a qualified name that follows the prefix. */
     static boolean isQualified(String name) {
         return isConfigKey(name) && isAlphanumeric(name.charAt(0)) && isAlphanumeric(name.charAt(name.length() - 1));
     }

@@ -12,7 +12,10 @@ final class DeclaredSchema {
 
     private DeclaredSchema() {}
 
-    /** An embedded resource also needs the fields that every object has, so it is published from the catalogue instead. */
+    /**
+     * Returns true if the declared schema can be published on its own. An embedded resource also needs the fields that every object has,
+     * so it is published from the catalogue instead.
+     */
     static boolean isComplete(JsonNode declared) {
         return declared.isObject() && declared.findValue("x-kubernetes-embedded-resource") == null;
     }
@@ -39,7 +42,10 @@ final class DeclaredSchema {
         convert(schema.path("additionalProperties"), dialect);
     }
 
-    /** Clients that validate with version 2 would reject nulls and unknown fields, so such values get no type. */
+    /**
+     * Removes what OpenAPI v2 cannot express. Values that allow nulls or unknown fields get no type, because clients that validate with
+     * v2 would reject them.
+     */
     private static void removeWhatV2Lacks(ObjectNode schema) {
         if (schema.get("required") instanceof ArrayNode required) {
             required.removeIf(name -> Tree.flag(schema.path("properties").path(name.asString("")), "nullable"));

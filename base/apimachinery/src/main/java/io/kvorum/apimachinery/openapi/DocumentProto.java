@@ -8,8 +8,8 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Writes the version 2 document as protobuf (gnostic's openapi.v2.Document) from small pieces of its JSON. A message that
- * occurs twice is merged by every reader, so each path and each schema goes out in a message of its own.
+ * Writes the OpenAPI v2 document as protobuf (gnostic's openapi.v2.Document) from small pieces of its JSON. Each path and each schema is
+ * written in a separate message, because protobuf readers merge repeated occurrences of a message.
  */
 final class DocumentProto {
     private static final Map<String, Integer> METHODS =

@@ -26,7 +26,7 @@ public final class OpenApiV2 {
     /** The media type with which clients request protobuf. */
     public static final String PROTOBUF_ASKED = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
 
-    /** The media type of the response. Clients cannot parse the one that they request, because it contains {@code @}. */
+    /** The media type of the protobuf response. Clients cannot parse the media type that they request, because it contains {@code @}. */
     public static final String PROTOBUF_ANSWERED = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
     private final Catalogue catalogue;

@@ -222,7 +222,7 @@ final class ResourcePaths {
         return capital(groupTag(version.group())) + capital(version.version());
     }
 
-    /** Such as core_v1. */
+    /** Returns the OpenAPI tag of a group version, such as core_v1. */
     static String tag(GroupVersion version) {
         return groupTag(version.group()) + "_" + version.version();
     }

@@ -188,7 +188,10 @@ final class SchemaJson {
         out.writeEndObject();
     }
 
-    /** Version 2 has no defaults. Version 3 has those of custom resources and the few that built-in types declare. */
+    /**
+     * Returns true if the field's default is published. OpenAPI v2 documents have no defaults. OpenAPI v3 documents have the defaults of
+     * custom resources and the few defaults that built-in types declare.
+     */
     private boolean publishesDefault(ObjectSchema schema, Field field) {
         String type = schema.name().substring(schema.name().lastIndexOf('.') + 1);
         return dialect == OpenApiVersion.V3

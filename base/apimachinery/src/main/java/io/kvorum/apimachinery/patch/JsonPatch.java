@@ -83,7 +83,7 @@ public final class JsonPatch implements Patch {
         }
     }
 
-    /** An operation without a value sets null. */
+    /** Returns the operation's value. An operation without a value sets null. */
     private static JsonNode value(JsonNode item) {
         return item.has("value") ? item.get("value") : NullNode.getInstance();
     }
@@ -96,7 +96,8 @@ public final class JsonPatch implements Patch {
     @Override
     public ObjectNode applyTo(ObjectNode current) {
         JsonNode root = current.deepCopy();
-        // Copies of copies grow exponentially; upstream limits what they may add as well.
+        // Repeated copy operations can grow the object exponentially, so the size that they add is limited, as in
+        // upstream.
         TreeSize copied = new TreeSize(Limits.UPSTREAM);
         try {
             for (Operation operation : operations) {

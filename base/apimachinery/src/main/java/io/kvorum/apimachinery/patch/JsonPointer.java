@@ -71,7 +71,7 @@ record JsonPointer(List<String> steps) {
         }
     }
 
-    /** Only the parent must exist, because clients replace members that an object may lack. */
+    /** Replaces the value. Only the parent must exist, because clients replace members that an object may lack. */
     JsonNode replace(JsonNode root, JsonNode value) {
         if (steps.isEmpty()) {
             return value;
@@ -116,7 +116,7 @@ record JsonPointer(List<String> steps) {
         throw missing();
     }
 
-    /** Indices start at 0; upstream also accepts negative ones, which count from the end. */
+    /** Parses an array index. Indices start at 0; upstream also accepts negative ones, which count from the end. */
     private int index(String step, int bound) {
         int index;
         try {

@@ -33,7 +33,10 @@ final class KeyedElements {
         return elements;
     }
 
-    /** Deletes the element with this key. Of several with the key, it deletes the surplus ones from the end. */
+    /**
+     * Deletes the element with this key. If several elements have the key, deletes those that exceed the expected count, starting from
+     * the end.
+     */
     void delete(JsonNode key) {
         List<Integer> places = places(key);
         int kept = places.size() > 1 ? Math.min(wanted(key), places.size()) : 0;

@@ -94,8 +94,8 @@ final class ListMerging {
     }
 
     /**
-     * Sorts the elements that {@code order} names. Any other element precedes the first one that it preceded before: a b c with the
-     * order c a becomes b c a, because b preceded c.
+     * Sorts the elements that {@code order} names. Each other element is placed before the first element that it originally preceded: a
+     * b c with the order c a becomes b c a, because b preceded c.
      */
     private static ArrayNode arranged(
             List<JsonNode> elements, List<JsonNode> order, List<JsonNode> before, MergeSchema shape) {

@@ -103,7 +103,7 @@ final class StrategicMerge {
         }
     }
 
-    /** A replacement value must not introduce directives or nulls into the object. */
+    /** Returns the value without directives and nulls, which a replacement value must not introduce into the object. */
     static <T extends JsonNode> T withoutDirectives(T node) {
         switch (node) {
             case ObjectNode object -> {

@@ -172,7 +172,7 @@ final class MessageDecoder {
         in.leave(outer);
     }
 
-    /** Go decodes an empty message as the zero time, which is null in JSON. */
+    /** Reads a time. Go decodes an empty message as the zero time, which is null in JSON. */
     private @Nullable JsonNode time(FieldKind kind) {
         int outer = in.enter();
         boolean isSet = !in.isAtEnd();

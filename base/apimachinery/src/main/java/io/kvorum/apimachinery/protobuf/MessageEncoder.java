@@ -105,7 +105,7 @@ final class MessageEncoder {
         out.lengthSince(size);
     }
 
-    /** An empty string becomes an empty message, which is Go's zero time. */
+    /** Writes a time. An empty string becomes an empty message, which is Go's zero time. */
     private void time(MessageField field, String text) {
         if (!text.isEmpty()) {
             Instant time = Timestamps.parse(text);

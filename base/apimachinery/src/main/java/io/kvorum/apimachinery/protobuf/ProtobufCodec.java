@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ProtobufCodec {
     /** The same limit as for JSON, far above the depth of real objects. */
     private static final int MAX_DEPTH = 512;
-    /** As for JSON. */
+    /** The maximum number of values in an object, which is the same as for JSON. */
     private static final int MAX_VALUES = 250_000;
 
     private final MessageTables tables;

@@ -30,7 +30,9 @@ final class Timestamps {
         }
     }
 
-    /** A fast path: the general parser would take half of the time to encode a pod. */
+    /**
+     * Parses a timestamp without a fraction. This is a fast path: the general parser would account for half of the time to encode a pod.
+     */
     private static Instant wholeSeconds(String text) {
         LocalDate day = LocalDate.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10));
         LocalTime time = LocalTime.of(number(text, 11, 13), number(text, 14, 16), number(text, 17, 19));

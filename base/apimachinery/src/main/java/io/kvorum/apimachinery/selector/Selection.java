@@ -57,7 +57,7 @@ public final class Selection {
         }
     }
 
-    /** Matches stored objects after converting them, if it selects by fields that a conversion can change. */
+    /** Returns a selection that converts stored objects before matching them, if the selector uses fields that a conversion can change. */
     public Selection after(UnaryOperator<Bytes> toServedVersion) {
         return paths.stream().allMatch(path -> path.startsWith("metadata."))
                 ? this

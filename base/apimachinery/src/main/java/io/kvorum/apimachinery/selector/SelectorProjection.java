@@ -27,7 +27,10 @@ public final class SelectorProjection {
                 .toList());
     }
 
-    /** False for a selection by a field that became selectable later, or only in another version of the resource. */
+    /**
+     * Returns true if the projection has all fields that the selection uses. Returns false for a field that became selectable after the
+     * projection was created, or that is selectable only in another version of the resource.
+     */
     public boolean covers(Selection selection) {
         return !selection.needsConversion() && paths.containsAll(selection.paths());
     }
@@ -57,7 +60,8 @@ public final class SelectorProjection {
     }
 
     /**
-     * The labels and all selectable fields of an object or its projection, for any selection that this {@link #covers}.
+     * Returns the labels and all selectable fields of an object or its projection. They suffice for any selection for which {@link
+     * #covers} returns true.
      *
      * @param namespace empty for a cluster-scoped object
      */

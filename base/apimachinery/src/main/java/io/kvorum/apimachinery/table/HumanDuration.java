@@ -4,7 +4,10 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Durations as kubectl shows them: the two largest units while they matter, such as {@code 3m12s}, {@code 5h}, {@code 2d}. */
+/**
+ * Formats durations as kubectl does, with at most two units and less precision for longer durations, such as {@code 3m12s}, {@code 5h}
+ * or {@code 2d}.
+ */
 public final class HumanDuration {
     private HumanDuration() {}
 

@@ -8,7 +8,8 @@ public record GroupVersionKind(String group, String version, String kind) {
         return new GroupVersion(group, version);
     }
 
-    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    // Implemented explicitly, because a record's generated methods are slow until the JIT has fully optimized their
+    // callers.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof GroupVersionKind that

@@ -13,7 +13,8 @@ public record GroupVersionResource(String group, String version, String resource
         return group.isEmpty() ? resource : resource + "." + group;
     }
 
-    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    // Implemented explicitly, because a record's generated methods are slow until the JIT has fully optimized their
+    // callers.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof GroupVersionResource that

@@ -140,7 +140,7 @@ public final class Field {
         return !isEmpty();
     }
 
-    /** Reports each complaint about the text, even if it is empty. */
+    /** Reports each error that the format function returns for the text. Also checks an empty text. */
     public void check(Function<String, List<String>> format) {
         format.apply(text()).forEach(this::invalid);
     }
@@ -163,14 +163,14 @@ public final class Field {
         }
     }
 
-    /** Reports any other value, including an empty one, as unsupported. */
+    /** Reports the value as unsupported if it is not in the list, even if the value is empty. */
     public void oneOf(List<String> supported) {
         if (!supported.contains(text())) {
             problems.unsupported(place(), text(), supported);
         }
     }
 
-    /** For an optional enumeration, which may be absent but not the empty string. */
+    /** Validates an optional enumeration, which may be absent but must not be the empty string. */
     public void oneOfIfPresent(List<String> supported) {
         if (isPresent()) {
             oneOf(supported);
@@ -199,7 +199,7 @@ public final class Field {
         between(1, 65_535);
     }
 
-    /** Reports a longer text, and returns true if the text fits. */
+    /** Reports an error if the text exceeds the given number of bytes. Returns true if the text is within the limit. */
     public boolean maxBytes(int most) {
         boolean fits = text().getBytes(StandardCharsets.UTF_8).length <= most;
         if (!fits) {
@@ -208,7 +208,7 @@ public final class Field {
         return fits;
     }
 
-    /** Reports a longer list or map, and returns true if it fits. */
+    /** Reports an error if the list or map has more than the given number of items. Returns true if it is within the limit. */
     public boolean maxItems(int most) {
         if (size() > most) {
             problems.tooMany(place(), size(), most);

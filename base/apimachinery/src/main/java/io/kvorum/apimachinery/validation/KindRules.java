@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The rules of one kind, beyond metadata and schema. */
+/** The validation rules that are specific to one resource kind, in addition to metadata and schema validation. */
 public interface KindRules {
     KindRules NONE = (object, problems) -> {};
 

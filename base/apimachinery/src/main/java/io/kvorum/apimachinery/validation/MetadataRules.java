@@ -54,7 +54,7 @@ public final class MetadataRules {
         }
     }
 
-    /** Reviews are not stored, so they need no name. */
+    /** Returns true if objects of the type are stored. Reviews, such as TokenReview, are not stored, so they need no name. */
     private static boolean isStored(ResourceType type) {
         return !type.storagePrefix().isEmpty();
     }

@@ -76,7 +76,7 @@ public final class ValidationErrors {
         add("FieldValueInvalid", "Invalid value: " + (value.isMissingNode() ? "null" : value), detail, at);
     }
 
-    /** Omits the value, which would be too long for the message. */
+    /** Adds an invalid-value error without the value, which would be too long for the message. */
     public void invalid(ValidationPath at, String detail) {
         add("FieldValueInvalid", "Invalid value", detail, at);
     }
@@ -134,7 +134,8 @@ public final class ValidationErrors {
         chars +=
                 reason.length() + message.length() + detail.length() + at.path().length();
         if (chars > MAX_CHARS && causes.size() > MIN_CAUSES) {
-            // Validation stops here: dropping the rest could hide a new error among those that an update may keep.
+            // Stop validation here: dropping further errors could hide a new error among the existing errors that an
+            // update may keep.
             throw new ApiException(new ApiStatus(
                     422,
                     "Invalid",

@@ -66,7 +66,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void ownerOfAPartOwnsTheWholeOnceItIsAtomic() {
+    void ownerOfASubfieldOwnsTheWholeFieldOnceItBecomesAtomic() {
         ObjectNode pod = Samples.json("""
             {'metadata':{'managedFields':[{'manager':'earlier','operation':'Apply','apiVersion':'v1','fieldsType':'FieldsV1',
               'fieldsV1':{'f:spec':{'f:nodeSelector':{'f:a':{}}}}}]},'spec':{'nodeSelector':{'a':'1'}}}""");

@@ -41,7 +41,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void strictValidationRejectsSuchFields() {
+    void strictValidationRejectsUnknownAndDuplicateFields() {
         assertThatThrownBy(() -> pod("{'spec':{'foo':1},'spec':{'bar':1}}", FieldValidation.STRICT))
                 .isInstanceOf(ApiException.class)
                 .hasMessage("Pod in version \"v1\" cannot be handled as a Pod: strict decoding error: "

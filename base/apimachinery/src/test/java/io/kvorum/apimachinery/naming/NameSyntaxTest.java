@@ -13,7 +13,7 @@ class NameSyntaxTest {
     private static final String LETTERS = "az09AZ--.._/ \né`{@[:";
 
     @Test
-    void agreesWithTheExpressionsInTheMessages() {
+    void nameValidationAgreesWithTheRegularExpressionsInItsErrorMessages() {
         Map<String, Predicate<String>> checks = Map.of(
                 LABEL,
                 NameSyntax::isLabel,

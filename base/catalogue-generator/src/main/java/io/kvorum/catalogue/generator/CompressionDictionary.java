@@ -17,7 +17,7 @@ final class CompressionDictionary {
         uses.merge(text, 1, Integer::sum);
     }
 
-    /** The most valuable strings come last, where references to them are shortest. */
+    /** Returns the dictionary. The strings that save the most space come last, where references to them are shortest. */
     byte[] bytes() {
         List<Map.Entry<String, Integer>> bySaving = uses.entrySet().stream()
                 .filter(entry -> entry.getValue() > 1)

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The {@code name=value} pairs at the end of a line of the facts file. A bare word is its own value. An underscore in a list means a
- * space.
+ * The {@code name=value} pairs at the end of a line in an input file of the generator. A bare word is its own value. An underscore in a
+ * list means a space.
  */
 final class LineAttributes {
     private LineAttributes() {}

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The protobuf messages that the facts file defines because client-java-proto lacks them. */
+/** The protobuf messages that {@code messages.txt} defines because client-java-proto lacks them. */
 final class MessageFacts {
     private static final String REPEATED = "[]";
     private static final Map<String, FieldDescriptorProto.Type> SCALARS = Map.of(

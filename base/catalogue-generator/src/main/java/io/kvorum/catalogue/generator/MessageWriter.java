@@ -145,9 +145,9 @@ final class MessageWriter {
     }
 
     /**
-     * An embedded Go struct is a nested message in protobuf but is inlined in JSON.
+     * Detects an embedded Go struct, which is a nested message in protobuf but is inlined in JSON.
      *
-     * @return true if the field is one, because it contains a field of the JSON form
+     * @return true if the field is an embedded struct, that is, if its message contains a field of the JSON form
      */
     private static boolean claimInlined(FieldDescriptor field, Map<String, ModelField> unclaimed) {
         if (field.isRepeated() || MessageKind.of(field) != MessageKind.MESSAGE) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
-/** The messages that client-java-proto and the facts file describe, by their full names. */
+/** The messages that client-java-proto and {@code messages.txt} describe, by their full names. */
 final class ProtobufDescriptors {
     private static final String DIRECTORY = "io/kubernetes/client/proto/";
 

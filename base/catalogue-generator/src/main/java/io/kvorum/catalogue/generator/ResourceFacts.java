@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One resource of the facts file. */
+/** One API resource, as {@code resources.txt} declares it. */
 record ResourceFacts(
         String groupVersion,
         String plural,

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One type of the facts file.
+ * One API type, as {@code types.txt} declares it.
  *
- * @param modelClass its simple name; {@code -} for a type that has no model class
+ * @param modelClass the simple name of the model class; {@code -} for a type that has no model class
  * @param fields the attributes of each field, by its JSON name
  */
 record TypeFacts(String name, String modelClass, Map<String, String> extras, Map<String, Map<String, String>> fields) {

@@ -39,7 +39,7 @@ public final class Frame {
         return kind;
     }
 
-    /** Returns true if the message ends with it. */
+    /** Returns true if this is the last frame of its message. */
     public boolean isLast() {
         return isLast;
     }

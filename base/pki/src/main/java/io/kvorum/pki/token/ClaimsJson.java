@@ -110,7 +110,7 @@ final class ClaimsJson {
                 : Optional.of(new ObjectIdentity(name, node.path("uid").asString("")));
     }
 
-    /** A single audience may be a string instead of a list. */
+    /** Returns the audiences. A single audience may be a string instead of a list. */
     private static List<String> audiences(JsonNode node) {
         if (node.isString()) {
             return List.of(node.stringValue());

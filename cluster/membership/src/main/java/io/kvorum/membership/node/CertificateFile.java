@@ -15,7 +15,7 @@ final class CertificateFile {
 
     private CertificateFile() {}
 
-    /** Empty if the file is missing, or was emptied or damaged by a power failure. */
+    /** Reads the certificates in the file; empty if the file is missing, or was emptied or damaged by a power failure. */
     static List<X509Certificate> read(Path file) {
         if (!Files.exists(file)) {
             return List.of();

@@ -61,7 +61,8 @@ public final class NodeBootstrap {
             InstantSource clock,
             CountDownLatch closing) {
         this.node = node;
-        this.token = token.as("node"); // the servers accept it with the server token or the agent token
+        this.token =
+                token.as("node"); // the servers accept the user name "node" with the server token or the agent token
         this.serverAuthorities = List.copyOf(authorities);
         // the configured address first, so that the servers add a load balancer's address to their SANs
         this.servers = List.of(node.server(), balancer);
@@ -144,7 +145,10 @@ public final class NodeBootstrap {
         return fresh;
     }
 
-    /** A node whose address changed needs a certificate long after it joined, when its token may have expired or been rotated. */
+    /**
+     * Requests a missing certificate with the token, or with the kubelet's client certificate if the token is rejected. A node whose
+     * address changed needs a certificate long after it joined, when its token may have expired or been rotated.
+     */
     private Identity missing(SupervisorClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
         try {
             return signed(client, leaf, withToken());
@@ -163,7 +167,10 @@ public final class NodeBootstrap {
         return rejection.status() == 401 || rejection.status() == 403;
     }
 
-    /** The private key stays on the node; the server sees only the certificate request. */
+    /**
+     * Generates a key and asks a server to sign a certificate for it. The private key stays on the node; the server sees only the
+     * certificate request.
+     */
     private Identity signed(SupervisorClient client, Leaf leaf, SortedMap<String, String> headers) throws IOException {
         KeyPair keys = CertificateAuthority.newKeys();
         headers.put("k3s-Node-Name", node.name());
@@ -263,7 +270,10 @@ public final class NodeBootstrap {
         return 1;
     }
 
-    /** Authenticates with the current certificate, so that a token rotation does not matter. */
+    /**
+     * Requests a renewed certificate. Authenticates with the current certificate first, so that renewal also works after a token
+     * rotation.
+     */
     private Identity renewed(SupervisorClient client, Leaf leaf) throws IOException {
         try {
             return signed(client, leaf, new TreeMap<>());

@@ -41,7 +41,7 @@ final class NodeCertificateFiles {
         return keyFile;
     }
 
-    /** The identity on disk, if this CA signed it, it has these names, and it has not expired. */
+    /** Returns the identity on disk if its certificate is signed by this CA, has these names and has not expired. */
     Optional<Identity> present(X509Certificate authority, String commonName, List<String> names, Instant now) {
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {
             return Optional.empty();

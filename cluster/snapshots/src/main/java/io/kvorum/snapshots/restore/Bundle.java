@@ -106,7 +106,7 @@ public final class Bundle {
         zip.closeEntry();
     }
 
-    /** An unreadable bundle is worse than none. */
+    /** Verifies that the written bundle can be read, because an unreadable bundle is worse than no bundle. */
     private static void check(Path part, EnvelopeKey seal) throws IOException {
         Path again = part.resolveSibling(part.getFileName() + ".db");
         try {
@@ -169,7 +169,7 @@ public final class Bundle {
         }
     }
 
-    /** An archive may contain more than its declared size. */
+    /** Copies an archive entry, which may contain more data than its declared size. */
     private static void copy(InputStream in, OutputStream out, long size) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long done = 0;
@@ -182,7 +182,7 @@ public final class Bundle {
         }
     }
 
-    /** The file contains the cluster's Secrets. */
+    /** Opens a file that only its owner can read, because the file contains the cluster's Secrets. */
     private static FileChannel ownersFile(Path file) throws IOException {
         return FileChannel.open(
                 file,

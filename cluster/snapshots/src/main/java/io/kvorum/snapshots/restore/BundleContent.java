@@ -129,7 +129,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         return name.startsWith("config/config.yaml");
     }
 
-    /** The addresses and the server to join belong to the lost host. */
+    /** Comments out the host-specific settings, because the addresses and the server to join belong to the lost host. */
     static String forAnyMachine(String yaml) {
         var out = new StringBuilder();
         boolean isLeftOut = false;

@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Inspects the snapshots on this host's disk, with or without a running server. Not thread-safe. */
 public final class LocalSnapshots {
-    /** Snapshots are compared in memory, at about 200 bytes per key. */
+    /** The maximum number of keys to compare. Snapshots are compared in memory, at about 200 bytes per key. */
     private static final int MAX_COMPARED_KEYS = 2_000_000;
 
     /** The start of the text that reports a token mismatch. */

@@ -15,10 +15,11 @@ public final class ServerPassword {
     private ServerPassword() {}
 
     /**
-     * The password that matches the snapshot. Falls back to the token in the server's directory, because the configured one may predate
-     * a rotation.
+     * Returns the password that matches the snapshot. Falls back to the token in the server's directory, because the configured token
+     * may predate a rotation.
      *
-     * @return if neither matches, the given token's password, or else the other's; empty if there is none
+     * @return the matching password; if neither token matches, the password of the given token, or else that of the token in the
+     *     directory; empty if there is no token
      * @throws SnapshotOperationFailed if a token cannot be read
      */
     public static Optional<String> fitting(Inspection snapshot, Path serverDirectory, @Nullable String given) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface TokenSelection {
     Optional<String> password(Inspection snapshot);
 
-    /** Exactly this token, even if another would match; without one, the token in the server's directory. */
+    /** Selects exactly this token, even if another would match. If no token is given, selects the token in the server's directory. */
     static TokenSelection exactly(Path serverDirectory, @Nullable String token) {
         return snapshot -> ServerPassword.of(serverDirectory, token);
     }

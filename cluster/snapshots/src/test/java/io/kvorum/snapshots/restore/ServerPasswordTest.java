@@ -38,7 +38,7 @@ class ServerPasswordTest {
     }
 
     @Test
-    void ifNeitherTokenMatchesTheGivenOneIsReported() {
+    void errorRefersToTheGivenTokenIfNeitherTokenMatches() {
         assertThat(ServerPassword.fitting(sealedTo("another"), directory, "former"))
                 .contains("former");
         assertThat(ServerPassword.fitting(sealedTo("another"), directory, null)).contains("present");

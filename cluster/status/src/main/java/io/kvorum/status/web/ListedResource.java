@@ -30,7 +30,7 @@ enum ListedResource {
         return plural;
     }
 
-    /** Resource version 0 reads this server's watch cache, which needs no quorum. */
+    /** Returns the path that lists the resource at resource version 0, which reads this server's watch cache and needs no quorum. */
     String listPath() {
         return "%s/v1/%s?resourceVersion=0&fieldSelector=%s"
                 .formatted(group.isEmpty() ? "/api" : "/apis/" + group, plural, fieldSelector);

@@ -107,7 +107,7 @@ final class ProblemRules {
     }
 
     static Optional<Problem> ofEvent(JsonNode event, Instant now) {
-        // A client sets these times. One in the future would keep the event at the top of the list.
+        // Clients set these timestamps. A timestamp in the future would keep the event at the top of the list.
         Instant last = Stream.of(
                         "/series/lastObservedTime", "/lastTimestamp", "/eventTime", "/metadata/creationTimestamp")
                 .map(event::at)

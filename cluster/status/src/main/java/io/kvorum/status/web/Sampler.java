@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Takes the samples for the charts from procfs and in-memory counters, without requests to the API or to other servers. Thread-safe. */
 public final class Sampler {
-    /** The registry knows a counter with or without its suffix. */
+    /** The possible names of the request counter, which the metrics registry may list with or without its suffix. */
     private static final List<String> REQUESTS = List.of("apiserver_request", "apiserver_request_total");
 
     private final Supplier<StoreStatus> store;

@@ -31,13 +31,13 @@ final class Sessions {
         this.sessions = new Grants(SESSION_LIFETIME, clock, random);
     }
 
-    /** Requires API credentials, so that a session cannot extend itself. */
+    /** Creates a single-use code for a link. Requires API credentials, so that a session cannot extend itself. */
     Issued createLink(Exchange exchange) throws IOException {
         var credentials = new Credentials(exchange);
         return links.issue(access.requireViewer(credentials).name(), credentials);
     }
 
-    /** Accepts the code of a link or API credentials. */
+    /** Opens a session, given the code of a link or API credentials. */
     Issued open(Exchange exchange) throws IOException {
         Credentials credentials = secret(exchange, LINK_SCHEME)
                 .map(code -> links.remove(code)
@@ -47,7 +47,7 @@ final class Sessions {
         return sessions.issue(access.requireViewer(credentials).name(), credentials);
     }
 
-    /** Accepts a session or API credentials. */
+    /** Returns the user who views the page, authenticated by a session or by API credentials. */
     User requireViewer(Exchange exchange) throws IOException {
         return access.requireViewer(secret(exchange, SESSION_SCHEME)
                 .map(session -> sessions.find(session)

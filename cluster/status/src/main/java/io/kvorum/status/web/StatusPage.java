@@ -83,7 +83,10 @@ public final class StatusPage implements ServerComponent {
         }
     }
 
-    /** The handlers authenticate users as the API server does, which the supervisor cannot. */
+    /**
+     * Creates a route whose handler authenticates users as the API server does, because the supervisor cannot authenticate them that
+     * way.
+     */
     private static Route route(String path, List<String> methods, Endpoint handler) {
         return Route.of(path, methods, Route.Access.ANYBODY, exchange -> handle(handler, exchange));
     }
@@ -139,7 +142,7 @@ public final class StatusPage implements ServerComponent {
         return active;
     }
 
-    /** Sleeps first, to stay out of the server's startup. */
+    /** Takes samples until the page is closed. Sleeps before the first sample, so that sampling does not slow down the server's startup. */
     private void sampleUntilClosed() {
         try {
             while (!Thread.currentThread().isInterrupted()) {

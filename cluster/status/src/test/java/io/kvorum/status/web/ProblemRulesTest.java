@@ -49,7 +49,7 @@ class ProblemRulesTest {
     }
 
     @Test
-    void eventIsRecentByItsLatestTimeThatIsNotInTheFuture() {
+    void eventAgeUsesItsLatestTimestampThatIsNotInTheFuture() {
         String old =
                 "{'reason': 'Failed', 'eventTime': '2026-01-01T09:00:00.000000Z', 'series': {'lastObservedTime': '%s'}}";
 

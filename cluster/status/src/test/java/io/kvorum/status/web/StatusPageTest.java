@@ -75,7 +75,7 @@ class StatusPageTest {
     }
 
     @Test
-    void linkWorksOnce() throws IOException {
+    void signInLinkWorksOnlyOnce() throws IOException {
         String code = code();
 
         assertThat(send("GET", DATA, code).status()).isEqualTo(401);

@@ -102,7 +102,7 @@ public final class ApiServiceController extends KeyedController {
         }
     }
 
-    /** Writes the condition only if it changed. Its time is that of the last change of availability. */
+    /** Writes the Available condition if it has changed. The condition's time is that of the last change of availability. */
     private void say(APIService apiService, Availability now) {
         Optional<APIServiceCondition> said = conditions(apiService).stream()
                 .filter(condition -> AVAILABLE.equals(condition.getType()))

@@ -39,7 +39,10 @@ public final class AttachController extends KeyedController {
     private static final String BY_NODE = "attach-node";
     private static final String BY_DRIVER = "attach-driver";
     private static final Duration LOOK = Duration.ofSeconds(15);
-    /** A node reports within seconds what it is about to mount, even for a pod that is already deleted. */
+    /**
+     * The time allowed for a node to report the volumes that it is about to mount. A node does so within seconds, even for a pod that is
+     * already deleted.
+     */
     private static final Duration SETTLING = Duration.ofSeconds(5);
     /** As in upstream, a volume is force-detached from a node that has not been ready for this long. */
     private static final Duration FORCE = Duration.ofMinutes(6);
@@ -151,7 +154,7 @@ public final class AttachController extends KeyedController {
         return detach(key, attachment.get(), volume);
     }
 
-    /** Attachments that a user created under another name are left alone. */
+    /** Returns true if this controller may delete the attachment. Attachments that a user created under another name are not deleted. */
     private static boolean mayDetach(VolumeAttachment attachment) {
         return attachment.getMetadata().getName().startsWith("csi-")
                 && attachment.getMetadata().getDeletionTimestamp() == null;
@@ -209,7 +212,10 @@ public final class AttachController extends KeyedController {
                 : "used by pod(s) " + String.join(", ", pods);
     }
 
-    /** Reads from the API server, because the informer may be stale and a file system that two nodes write is corrupted. */
+    /**
+     * Returns true if the volume is attached to another node. Reads from the API server, because the informer may be stale and writes
+     * from two nodes corrupt a file system.
+     */
     private boolean isElsewhere(String volume, String node) {
         return context.api().client().storage().v1().volumeAttachments().list().getItems().stream()
                 .filter(isOf(volume))
@@ -237,7 +243,7 @@ public final class AttachController extends KeyedController {
         users.forEach(pod -> context.events().warning(pod, "FailedAttachVolume", message));
     }
 
-    /** Never detaches from a node that still uses the volume, which would lose data. */
+    /** Detaches the volume, unless the node still uses it, because detaching would then lose data. */
     private Result detach(ObjectKey key, VolumeAttachment attachment, Optional<PersistentVolume> volume) {
         Optional<Node> node = nodes.find(ObjectKey.ofCluster(key.namespace()));
         if (node.isPresent() && !NodeState.isOutOfService(node.get())) {

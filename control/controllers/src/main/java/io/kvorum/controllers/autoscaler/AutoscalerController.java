@@ -245,7 +245,7 @@ public final class AutoscalerController extends KeyedController {
         return wanted;
     }
 
-    /** False if the server rejects the new scale. */
+    /** Writes the new scale; returns false if the API server rejects it. */
     private boolean rescale(
             HorizontalPodAutoscaler autoscaler, Scaled scaled, int wanted, String reason, ScalingReport report) {
         String change = "New size: %d; reason: %s".formatted(wanted, reason);

@@ -182,7 +182,7 @@ final class Metrics {
         return new Proposal(replicas, status.build(), name);
     }
 
-    /** A pending pod has no usable sample. */
+    /** Returns the pod's usage of the metric. A pending pod has no usable sample. */
     private static PodUsage use(Pod pod, Optional<Sample> sample, double wanted, boolean isSettled) {
         return PodState.phase(pod).equals("Pending")
                 ? new PodUsage(OptionalDouble.of(0), wanted, false)
@@ -283,13 +283,13 @@ final class Metrics {
         return quantity.getNumericalAmount().doubleValue();
     }
 
-    /** With a binary suffix, such as Mi. */
+    /** Converts a number of bytes to a quantity with a binary suffix, such as Mi. */
     private static Quantity bytes(double value) {
         return new Quantity(
                 io.kvorum.model.Quantity.ofBytes(PodUsage.floor(value)).toString());
     }
 
-    /** Rounded down to thousandths. */
+    /** Converts the value to a quantity, rounded down to thousandths. */
     private static Quantity quantity(double value) {
         return thousandths(PodUsage.floor(value * 1000));
     }

@@ -116,7 +116,7 @@ record MetricsApi(KubernetesClient client) {
                 .sum();
     }
 
-    /** Never empty. The message of a failure begins with {@code prefix}. */
+    /** Returns the items at the path; the list is never empty. The message of a failure begins with {@code prefix}. */
     private List<JsonNode> items(String path, String api, String resource, String prefix) {
         String failure = prefix + "unable to fetch metrics from " + api + " metrics API: ";
         try {
@@ -140,7 +140,7 @@ record MetricsApi(KubernetesClient client) {
         return object.path("metadata").path("name").asString("");
     }
 
-    /** Rounded up to thousandths. */
+    /** Parses a quantity, rounded up to thousandths. */
     private static double amount(String quantity) {
         return Quantity.parse(quantity)
                 .getNumericalAmount()

@@ -53,7 +53,7 @@ public final class CronJobController extends KeyedController {
         followOwners(jobs, "CronJob");
     }
 
-    /** A new schedule applies from its next time on. Its earlier times are not missed runs. */
+    /** Enqueues a changed CronJob. A new schedule applies from its next scheduled time; its earlier times do not count as missed runs. */
     private void cronJobChanged(@Nullable CronJob before, @Nullable CronJob after) {
         if (after == null) {
             return;
@@ -99,7 +99,7 @@ public final class CronJobController extends KeyedController {
                 .orElse(Result.done());
     }
 
-    /** Empty, with an event, for a schedule that is invalid or never due. */
+    /** Parses the CronJob's schedule. Records an event and returns empty if the schedule is invalid or never due. */
     private Optional<Schedule> schedule(CronJob cronJob) {
         String text = cronJob.getSpec().getSchedule();
         String zone = cronJob.getSpec().getTimeZone();
@@ -187,7 +187,10 @@ public final class CronJobController extends KeyedController {
                 .orElse(cronJob);
     }
 
-    /** A stale copy could start a run twice. The event for the newer version triggers another reconciliation. */
+    /**
+     * Returns true if this copy of the CronJob is not the API server's current version. A stale copy could start a run twice. The event
+     * for the newer version triggers another reconciliation.
+     */
     private boolean isStale(CronJob cronJob) {
         return context.api()
                 .find(CronJob.class, ObjectKey.of(cronJob))
@@ -252,7 +255,10 @@ public final class CronJobController extends KeyedController {
                 .build();
     }
 
-    /** Only Jobs that this controller started are active. One that a user created from the template is not. */
+    /**
+     * Returns the CronJob's status, updated from its Jobs. Only Jobs that this controller started count as active, not those that a user
+     * created from the template.
+     */
     private CronJobStatus observed(CronJob cronJob, List<Job> mine, List<Job> expired) {
         CronJobStatus before = status(cronJob);
         List<ObjectReference> active = before.getActive().stream()

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The nodes and pods of one revision of a DaemonSet, summed up so that a change on one node costs the same in any cluster.
- * {@link #markChanged} is thread-safe; all else belongs to the DaemonSet's worker.
+ * The nodes and pods of one revision of a DaemonSet, with running totals, so that the time to process a change on one node does not
+ * depend on the cluster's size. {@link #markChanged} is thread-safe; only the DaemonSet's worker may call the other methods.
  */
 final class DaemonPodIndex {
 
-    /** Numbers of nodes. {@code outdated} counts those that should run a pod and have an active one of another revision. */
+    /** Node counts. {@code outdated} counts the nodes that should run a pod and have an active pod of another revision. */
     record Counts(int desired, int scheduled, int misscheduled, int ready, int available, int updated, int outdated) {
         static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0);
 

@@ -166,7 +166,10 @@ public final class DaemonSetController extends KeyedController {
         }
     }
 
-    /** A change to the DaemonSet's spec starts a new coverage, in which every node has changed. */
+    /**
+     * Returns the DaemonSet's index of nodes and pods. A change to the DaemonSet's spec creates a new index, in which every node is
+     * marked as changed.
+     */
     private DaemonPodIndex coverage(DaemonSet set, String hash) {
         String version = set.getMetadata().getUid() + "/" + set.getMetadata().getGeneration() + "/" + hash;
         DaemonPodIndex known = coverages.get(ObjectKey.of(set));
@@ -180,7 +183,10 @@ public final class DaemonSetController extends KeyedController {
         return coverage;
     }
 
-    /** Adopts and releases pods, and adds the nodes of matching orphans to the names. */
+    /**
+     * Returns the DaemonSet's pods on each named node, after adopting and releasing pods. Adds the nodes of matching orphans to {@code
+     * names}.
+     */
     private List<NodePods> read(DaemonSet set, SortedSet<String> names, String hash, MinReady minReady) {
         Map<String, Pod> candidates = new TreeMap<>();
         for (Pod orphan :
@@ -226,9 +232,9 @@ public final class DaemonSetController extends KeyedController {
     }
 
     /**
-     * Creates and deletes pods, and removes the nodes that need nothing more from {@code unsettled}.
+     * Creates and deletes pods, and removes from {@code unsettled} the nodes that need no further action.
      *
-     * @return whether it changed anything, which the coverage does not show yet
+     * @return true if pods were created or deleted; {@code coverage} does not show these changes yet
      */
     private boolean manage(
             DaemonSet set, List<NodePods> changed, Set<String> unsettled, DaemonPodIndex coverage, String hash) {
@@ -271,7 +277,10 @@ public final class DaemonSetController extends KeyedController {
                 set, missing.stream().map(node -> pod(set, node, hash)).toList());
     }
 
-    /** Failed pods are replaced with a back-off, because a kubelet may reject each new pod at once. */
+    /**
+     * Returns true if the finished pod may be replaced now. Failed pods are replaced with a back-off, because a kubelet may reject each
+     * new pod at once.
+     */
     private boolean mayReplace(DaemonSet set, Pod finished) {
         String place = " daemon pod " + ObjectKey.of(finished) + " on node " + target(finished);
         if (PodState.phase(finished).equals("Succeeded")) {
@@ -311,7 +320,10 @@ public final class DaemonSetController extends KeyedController {
                 .build();
     }
 
-    /** Replaces the template's required terms, which this controller has already checked against the node. */
+    /**
+     * Returns a node selector that matches only this node. It replaces the template's required node affinity terms, which this
+     * controller has already checked against the node.
+     */
     private static NodeSelector pinned(String node) {
         return new NodeSelectorBuilder()
                 .addNewNodeSelectorTerm()

@@ -22,7 +22,7 @@ final class FailedPodBackoff {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns the remaining wait. If there is none, it counts a replacement. */
+    /** Returns the remaining back-off. If no back-off remains, records a replacement. */
     synchronized Duration acquire(DaemonSet set, String node) {
         long now = nanoTime.getAsLong();
         String version = set.getMetadata().getUid() + "/" + set.getMetadata().getGeneration();

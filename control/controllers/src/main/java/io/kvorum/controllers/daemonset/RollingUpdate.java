@@ -52,7 +52,10 @@ record RollingUpdate(List<Pod> outdated, List<String> surging) {
         return new RollingUpdate(outdated, surging);
     }
 
-    /** Returns the excess among a node's active pods, given oldest first: all but one, or during a surge all but one old and one new. */
+    /**
+     * Returns the excess pods among a node's active pods, which are given oldest first. One pod is kept, or one old and one new pod
+     * during a surge.
+     */
     static List<Pod> superfluous(List<Pod> living, boolean isSurging, Predicate<Pod> isNew) {
         if (!isSurging) {
             return living.subList(Math.min(1, living.size()), living.size());

@@ -248,7 +248,10 @@ public final class DeploymentController extends KeyedController {
         }
     }
 
-    /** The name exists, either from this controller's earlier write or from a template with the same hash. */
+    /**
+     * Handles a ReplicaSet name that is already in use, either from this controller's earlier write or from another template with the
+     * same hash.
+     */
     private ReplicaSet existingOrCollision(Deployment deployment, ReplicaSet wanted) {
         Optional<ReplicaSet> existing = context.api()
                 .find(ReplicaSet.class, ObjectKey.of(wanted))
@@ -355,7 +358,10 @@ public final class DeploymentController extends KeyedController {
                 .orElse(Result.done());
     }
 
-    /** Keeps a recently written Progressing condition that the stale copy behind this status lacks. */
+    /**
+     * Returns the status with any recently written Progressing condition that it lacks because it was computed from a stale copy of the
+     * Deployment.
+     */
     private static DeploymentStatus keepingNewer(Deployment live, Deployment seen, DeploymentStatus status) {
         var written = Progress.condition(Progress.before(live), Progress.PROGRESSING);
         var known = Progress.condition(Progress.before(seen), Progress.PROGRESSING);

@@ -22,7 +22,7 @@ final class Progress {
 
     private Progress() {}
 
-    /** A copy that shares the list of conditions. */
+    /** Returns a copy of the status that shares the original's list of conditions. */
     static DeploymentStatus status(DeploymentStatus before) {
         DeploymentStatus copy = new DeploymentStatus();
         copy.setObservedGeneration(before.getObservedGeneration());

@@ -43,8 +43,8 @@ final class Revisions {
     private Revisions() {}
 
     /**
-     * The ReplicaSet with the Deployment's present template. Earlier releases created several for templates that differed only in zero
-     * values: the one with the highest revision has the pods.
+     * Returns the ReplicaSet with the Deployment's current template. Earlier releases created several ReplicaSets for templates that
+     * differed only in zero values; among those, the one with the highest revision has the pods.
      */
     static Optional<ReplicaSet> current(Deployment deployment, List<ReplicaSet> sets) {
         return sets.stream()
@@ -93,7 +93,9 @@ final class Revisions {
                 : all.substring(all.indexOf(',', all.length() - HISTORY_CHARS - 1) + 1);
     }
 
-    /** The Deployment's size when a ReplicaSet is scaled. Proportional scaling starts from it. */
+    /**
+     * Returns the annotations that record the Deployment's size when a ReplicaSet is scaled. Proportional scaling starts from that size.
+     */
     static Map<String, String> sizeAnnotations(Deployment deployment) {
         int desired = Rollout.replicas(deployment);
         return Map.of(

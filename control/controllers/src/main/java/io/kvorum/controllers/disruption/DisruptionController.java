@@ -31,7 +31,7 @@ public final class DisruptionController extends KeyedController {
     private static final String ALLOWED = "DisruptionAllowed";
     private static final Duration FORGET_EVICTION = Duration.ofMinutes(2);
 
-    /** The interval for a budget whose number of expected pods may change without an event. */
+    /** The resync interval for a budget whose number of expected pods may change without an event. */
     private static final Duration RESYNC = Duration.ofSeconds(30);
 
     private final ControllerContext context;

@@ -36,7 +36,7 @@ public final class StaleDisruptionController extends KeyedController {
         });
     }
 
-    /** The kubelet terminates a pod without deleting it. */
+    /** Returns the pod's DisruptionTarget condition if it may need to be reset. The kubelet terminates a pod without deleting it. */
     private static Optional<PodCondition> pending(Pod pod) {
         return PodState.condition(pod, DisruptionTarget.TYPE)
                 .filter(condition -> PodState.isActive(pod)

@@ -134,7 +134,7 @@ public final class EndpointSliceController extends KeyedController {
                 OptionalFields.or(node.getMetadata().getLabels()).get("topology.kubernetes.io/zone"));
     }
 
-    /** The pods of a deleted node still look ready until they are garbage collected. */
+    /** Returns true if the pod's node exists. The pods of a deleted node still look ready until they are garbage collected. */
     private boolean hasNode(Pod pod) {
         return nodes.find(ObjectKey.ofCluster(OptionalFields.or(pod.getSpec().getNodeName(), "")))
                 .isPresent();

@@ -179,7 +179,7 @@ public final class EndpointsController extends KeyedController {
         return ports.isEmpty() ? List.of(ports) : ports.stream().map(List::of).toList();
     }
 
-    /** Ports with the same addresses share a subset, so each port is in exactly one. */
+    /** Groups the ports into subsets. Ports with the same addresses share a subset, so each port is in exactly one subset. */
     private static List<EndpointSubset> pack(Map<List<PodEndpoint.Port>, Addresses> byPort) {
         Map<Addresses, List<PodEndpoint.Port>> groups = new LinkedHashMap<>();
         byPort.forEach((port, addresses) ->

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Converts Endpoints to EndpointSlices: one per address family and set of ports. Pure functions. */
 final class MirroredSlices {
     static final String MANAGER = "endpointslicemirroring-controller.k8s.io";
-    /** Upstream's limit is no higher. */
+    /** The maximum number of addresses to mirror. Upstream's limit is no higher. */
     private static final int MOST = 1000;
 
     private record Group(String family, List<EndpointPort> ports) {}
@@ -53,7 +53,7 @@ final class MirroredSlices {
                         .sum();
     }
 
-    /** Pods on the host network share an address and differ in their reference. */
+    /** Returns a key that identifies the endpoint. Pods on the host network share an IP address and differ only in their reference. */
     private static String identity(EndpointAddress address) {
         return address.getIp() + " " + address.getHostname() + " " + address.getTargetRef();
     }
@@ -93,7 +93,7 @@ final class MirroredSlices {
         }
     }
 
-    /** The name is derived from the slice's group, so that a stale cache cannot cause a duplicate. */
+    /** Builds the EndpointSlice of a group. Its name is derived from the group, so that a stale cache cannot cause a duplicate. */
     private static EndpointSlice slice(Endpoints endpoints, Group group, List<Endpoint> content) {
         String name = endpoints.getMetadata().getName();
         String suffix = Integer.toHexString(group.toString().hashCode());

@@ -24,7 +24,7 @@ final class ServicePods {
                 && !OptionalFields.or(service.getSpec().getSelector()).isEmpty();
     }
 
-    /** Null for a Service whose endpoints are not derived from pods. */
+    /** Returns the Service's pod selector; null if its endpoints are not derived from pods. */
     static @Nullable LabelSelector selector(Service service) {
         return hasSelector(service)
                 ? new LabelSelector(List.of(), service.getSpec().getSelector())

@@ -23,7 +23,10 @@ final class TriggerTimes {
     /** The API's timestamps are in UTC and of equal length, so they are compared as text. */
     private final Map<ObjectKey, String> latestTransitions = new ConcurrentHashMap<>();
 
-    /** Returns the creation time of a new Service, and later the earliest change of readiness since the previous call. */
+    /**
+     * Returns the trigger time: the creation time for a new Service, and on later calls the earliest change of pod readiness since the
+     * previous call.
+     */
     Optional<String> next(Service service, List<Pod> pods) {
         ObjectKey key = ObjectKey.of(service);
         String previous = latestTransitions.get(key);

@@ -316,7 +316,10 @@ public final class GarbageCollector implements Controller {
         }
     }
 
-    /** In a cycle of owners each object would wait for the next one's deletion forever. */
+    /**
+     * Stops the object from blocking the deletion of its owners, because in a cycle of owners each object would wait forever for the
+     * next one's deletion.
+     */
     private void unblockOwners(OwnerGraph.Node node, JsonNode live) {
         ArrayNode references = Json.array();
         live.path("metadata")
@@ -375,7 +378,7 @@ public final class GarbageCollector implements Controller {
         return standingAt(resource.path(key), uid);
     }
 
-    /** Discovery found only the preferred version of the kind. */
+    /** Returns true if the resource is served in this API version. Discovery found only the preferred version of the kind. */
     private boolean isServedAs(ApiResource resource, String apiVersion) {
         return resource.apiVersion().equals(apiVersion)
                 || readAt((resource.group().isEmpty() ? "/api/" : "/apis/") + apiVersion).stream()

@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The owner references that the watches have reported. Of an object that has no owner and is not being deleted it keeps only the UID
- * and the namespace.
- * Thread-safe.
+ * The owner references that the watches have reported. For an object that has no owner and is not being deleted, the graph keeps only
+ * the UID and the namespace. Thread-safe.
  */
 final class OwnerGraph {
     /** An object and the resource it is found under. */
@@ -93,7 +92,7 @@ final class OwnerGraph {
         return !own.isEmpty() && !own.equals(namespace);
     }
 
-    /** Empty for an object that has no owner and is not being deleted. */
+    /** Returns the graph node with this UID; empty for an object that has no owner and is not being deleted. */
     synchronized Optional<Node> find(String uid) {
         return Optional.ofNullable(nodes.get(uid));
     }

@@ -43,7 +43,7 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
         return annotation(pod, COUNT) + (FailurePolicy.on(job, pod).is("Ignore") ? 0 : 1);
     }
 
-    /** One for the first pod of an index. */
+    /** Returns the pod's attempt number, which is 1 for the first pod of an index. */
     private static int attempt(Pod pod) {
         return annotation(pod, COUNT) + annotation(pod, IGNORED_COUNT) + 1;
     }

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets of completion indexes as a Job's status writes them, such as {@code 0-2,5}. Pure functions. */
 final class Indexes {
-    /** A range is a few characters, but each of its indexes takes memory here. */
+    /**
+     * The maximum number of indexes in a set. A range takes only a few characters in the status, but each of its indexes takes memory
+     * when it is parsed.
+     */
     private static final int MAX_INDEXES = 500_000;
 
     private Indexes() {}

@@ -65,7 +65,7 @@ public final class JobController extends KeyedController {
         JobState memory =
                 memories.compute(key, (_, known) -> known != null && known.isOf(job) ? known : new JobState(job, mine));
         if (memory.isStale(job)) {
-            return Result.done(); // as does the event for the latest status write
+            return Result.done(); // the event for the latest status write triggers the next reconciliation
         }
         return new JobSync(new PodControl(context, expectations), memory, job, mine).run();
     }

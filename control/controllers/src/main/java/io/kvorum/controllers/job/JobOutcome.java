@@ -17,7 +17,7 @@ record JobOutcome(boolean isSuccess, String reason, String message) {
     /** The inputs that decide whether a Job has finished. */
     record Evidence(Job job, JobStatus status, PodCounts tally, List<Pod> pods, Instant now) {}
 
-    /** Empty while the Job is running. An outcome is final once decided. */
+    /** Returns the Job's outcome; empty while the Job is running. An outcome is final once decided. */
     static Optional<JobOutcome> of(Evidence evidence) {
         return decided(evidence.status, "SuccessCriteriaMet", true)
                 .or(() -> decided(evidence.status, "FailureTarget", false))

@@ -12,7 +12,7 @@ import java.util.Map;
 /** Builds the pods that a Job creates. Pure functions. */
 final class JobPods {
 
-    /** The server cuts a longer generateName, which would remove the index. */
+    /** The maximum length of a generateName. The API server truncates a longer one, which would remove the index. */
     private static final int GENERATE_NAME_CHARS = 58;
 
     private JobPods() {}

@@ -38,7 +38,7 @@ final class JobState {
         return uid.equals(job.getMetadata().getUid());
     }
 
-    /** A copy from before the latest status write lacks pods that are counted already. */
+    /** Returns true if this copy of the Job predates the latest status write, so that its counts lack pods that are already counted. */
     boolean isStale(Job job) {
         return version(job) < writtenVersion;
     }
@@ -65,7 +65,7 @@ final class JobState {
         released.add(pod.getMetadata().getUid());
     }
 
-    /** A failure extends the back-off even if the pod failure policy ignores it. */
+    /** Records a finished pod for the back-off. A failure extends the back-off even if the pod failure policy ignores that failure. */
     void recordEnd(Pod pod) {
         failuresSinceSuccess = Jobs.isSucceeded(pod) ? 0 : failuresSinceSuccess + 1;
         lastFailure = Jobs.isSucceeded(pod) ? Instant.EPOCH : Jobs.finishedAt(pod);

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One reconciliation of one Job. Not thread-safe. */
 final class JobSync {
-    /** The highest parallelism of an Indexed Job. Its completions may be 2 billion. */
+    /**
+     * The maximum number of free indexes to list, which is the highest parallelism of an Indexed Job. Such a Job may have 2 billion
+     * completions.
+     */
     private static final int MAX_FREE_INDEXES = 100_000;
 
     private static final int BURST = 500;
@@ -87,7 +90,10 @@ final class JobSync {
                 || (Jobs.isFailed(job, pod) && !failures.isNeeded(pod, noted));
     }
 
-    /** Writes the UIDs to the status before it removes the finalizers, so that a crash in between counts no pod twice. */
+    /**
+     * Counts the finished pods. Writes their UIDs to the status before removing their finalizers, so that a crash between the two steps
+     * counts no pod twice.
+     */
     private PodCounts count(PodCounts noted, List<Pod> tracked, Predicate<Pod> isCountable) {
         List<Pod> countable = tracked.stream()
                 .filter(isCountable)
@@ -184,7 +190,10 @@ final class JobSync {
         return Math.clamp(Jobs.completions(job).getAsInt() - counts.allSucceeded(), 0, parallel);
     }
 
-    /** Pods with an index that is out of range or that a better pod has, and then as many as exceed the wanted number. */
+    /**
+     * Returns the active pods to delete: those whose index is out of range or duplicates that of a preferred pod, and those that exceed
+     * the wanted number.
+     */
     private List<Pod> excess(int wanted) {
         List<Pod> excess = new ArrayList<>();
         Set<Integer> indexes = new HashSet<>();
@@ -206,7 +215,7 @@ final class JobSync {
         return Jobs.replacesOnlyFailedPods(job) ? terminating : List.of();
     }
 
-    /** Returns the end of the back-off, if one keeps a pod from being created. */
+    /** Creates up to {@code count} pods. Returns the end of the back-off if a back-off prevents the creation of a pod. */
     private Optional<Instant> create(int count, PodCounts counts) {
         if (job.getSpec().getBackoffLimitPerIndex() == null
                 && memory.backoffEnd().isAfter(now)) {
@@ -242,7 +251,7 @@ final class JobSync {
                 .toList();
     }
 
-    /** Without the finalizer these pods count neither as succeeded nor as failed. */
+    /** Removes the tracking finalizer from the pods and deletes them, so that they count neither as succeeded nor as failed. */
     private void discard(List<Pod> unwanted) {
         for (Pod pod : unwanted) {
             removeFinalizer(pod);
@@ -262,7 +271,10 @@ final class JobSync {
         memory.recordRelease(pod);
     }
 
-    /** The server rejects the write if the Job is stale, which could otherwise count a pod twice. */
+    /**
+     * Writes the Job's status if it has changed. The API server rejects the write if this copy of the Job is stale, which prevents
+     * counting a pod twice.
+     */
     private void report(PodCounts counts) {
         JobStatus wanted = new JobStatusBuilder(counts.into(job, status))
                 .withActive(OptionalFields.omitZero(active.size()))

@@ -53,7 +53,7 @@ final class Jobs {
         return isTrue(status(job), "Complete") || isTrue(status(job), "Failed");
     }
 
-    /** Neither finished nor being deleted. */
+    /** Returns true if the Job is neither finished nor being deleted. */
     static boolean isRunning(Job job) {
         return !isFinished(job) && job.getMetadata().getDeletionTimestamp() == null;
     }
@@ -112,7 +112,7 @@ final class Jobs {
         return new JobStatusBuilder(status).withConditions(all).build();
     }
 
-    /** Empty if the pod has no index below the Job's completions. */
+    /** Returns the pod's completion index; empty if the pod has no index below the Job's completions. */
     static OptionalInt index(Job job, Pod pod) {
         String text = OptionalFields.or(pod.getMetadata().getAnnotations()).get(INDEX);
         try {
@@ -136,7 +136,7 @@ final class Jobs {
         return PodState.phase(pod).equals("Succeeded");
     }
 
-    /** A terminating pod counts as failed too, unless the Job waits for its final phase. */
+    /** Returns true if the pod counts as failed. A terminating pod also counts, unless the Job waits for the pod's final phase. */
     static boolean isFailed(Job job, Pod pod) {
         return PodState.phase(pod).equals("Failed")
                 || (PodState.isDeleting(pod) && !isSucceeded(pod) && !replacesOnlyFailedPods(job));
@@ -157,7 +157,10 @@ final class Jobs {
         return sum;
     }
 
-    /** When the last container ended; failing that, when the pod was deleted, became unready, or was created. */
+    /**
+     * Returns the time at which the pod's last container ended, or else the time at which the pod was deleted, became unready or was
+     * created.
+     */
     static Instant finishedAt(Pod pod) {
         ObjectMeta metadata = pod.getMetadata();
         return containersEnd(pod)

@@ -38,7 +38,7 @@ record PodCounts(
                 inRange(job, status.getFailedIndexes()));
     }
 
-    /** The completions of an Indexed Job may have been lowered. */
+    /** Returns the indexes that are below the Job's completions, because the completions of an Indexed Job may have been lowered. */
     private static NavigableSet<Integer> inRange(Job job, @Nullable String indexes) {
         return Indexes.parse(indexes).headSet(Jobs.completions(job).orElse(0), false);
     }

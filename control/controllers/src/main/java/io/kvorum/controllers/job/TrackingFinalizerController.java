@@ -51,7 +51,10 @@ public final class TrackingFinalizerController extends KeyedController {
         return Result.done();
     }
 
-    /** The finalizer of a pod with another kind of controller is that controller's to remove. */
+    /**
+     * Returns true if the pod must keep its finalizer. If the pod's controller is not a Job, that controller is responsible for removing
+     * the finalizer.
+     */
     private boolean isAwaited(Pod pod) {
         return Owners.controllerOf(pod)
                 .map(owner -> !owner.getKind().equals("Job")
@@ -62,7 +65,7 @@ public final class TrackingFinalizerController extends KeyedController {
                 .orElse(false);
     }
 
-    /** The informer may not show a new Job yet, so the server confirms that one is absent. */
+    /** Returns the Job that owns the pod. Confirms a missing Job with the API server, because the informer may not show a new Job yet. */
     private Optional<Job> owningJob(Pod pod, OwnerReference owner) {
         ObjectKey key = new ObjectKey(pod.getMetadata().getNamespace(), owner.getName());
         Predicate<Job> isOwner = job -> job.getMetadata().getUid().equals(owner.getUid());

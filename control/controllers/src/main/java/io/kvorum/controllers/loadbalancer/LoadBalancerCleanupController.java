@@ -39,7 +39,10 @@ public final class LoadBalancerCleanupController extends KeyedController {
         return Result.done();
     }
 
-    /** Reads from the API server, because removing the finalizer is final and a recent change must not be missed. */
+    /**
+     * Removes the Service's finalizer. Reads from the API server first, because the removal is final and a recent change must not be
+     * missed.
+     */
     private void release(Service service) {
         context.api().client().apps().daemonSets().inNamespace("kube-system").list().getItems().stream()
                 .filter(set -> isServing(set, service))

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeIpam {
     private static final Logger LOG = LoggerFactory.getLogger(NodeIpam.class);
 
-    /** Shorter than the lifetime of an event. */
+    /** The interval at which CIDR exhaustion is reported again. It is shorter than the lifetime of an event. */
     private static final Duration REPEAT_REPORT = Duration.ofMinutes(30);
 
     private final PodCidrs cidrs;
@@ -37,7 +37,7 @@ public final class NodeIpam {
         }
     }
 
-    /** The CIDRs to write to the node. Empty if it needs none or none are free. */
+    /** Returns the pod CIDRs to write to the node; empty if the node needs no CIDR or no CIDR is free. */
     public List<String> missingOn(Node node) {
         String name = node.getMetadata().getName();
         occupy(node); // forget() may have raced with a new node of the same name

@@ -193,8 +193,9 @@ public final class NodeLifecycleController extends KeyedController {
     }
 
     /**
-     * If this many nodes are unreachable, the cause is probably the control plane or the network, and the remaining nodes could not take
-     * the load, so no pods are evicted. Above 50 nodes, upstream only slows eviction to one node per 100 seconds.
+     * Returns true if so many nodes are unreachable that no pods should be evicted: the cause is probably the control plane or the
+     * network, and the remaining nodes could not take the load. Above 50 nodes, upstream only slows eviction to one node per 100
+     * seconds.
      */
     static boolean isDisrupted(int down, int nodes) {
         return down >= nodes || (down > 2 && down >= MAX_DOWN * nodes);

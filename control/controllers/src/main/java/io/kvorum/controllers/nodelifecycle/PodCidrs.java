@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 public final class PodCidrs {
     private final List<SubnetPool> pools;
 
-    /** Seen on a node, or allocated to it and perhaps not written yet. */
+    /** The pod CIDRs of each node: those seen on the Node, or those allocated to it and perhaps not written yet. */
     private final Map<String, List<String>> byNode = new HashMap<>();
 
     public PodCidrs(List<String> clusterCidrs, int maskIpv4, int maskIpv6) {
@@ -29,7 +29,10 @@ public final class PodCidrs {
         }
     }
 
-    /** Returns the same CIDRs until the node is released. Empty if a cluster CIDR is exhausted. */
+    /**
+     * Allocates the node's pod CIDRs, and returns the same CIDRs until the node is released. Returns an empty list if a cluster CIDR is
+     * exhausted.
+     */
     public synchronized List<String> allocate(String node) {
         if (!byNode.containsKey(node)) {
             List<String> free = pools.stream()

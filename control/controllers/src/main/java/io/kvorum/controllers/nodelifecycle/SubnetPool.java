@@ -25,7 +25,10 @@ final class SubnetPool {
         return number < range.subnets(mask) ? Optional.of(range.subnet(number, mask)) : Optional.empty();
     }
 
-    /** The network may have any size: a node may have joined under another node-cidr-mask-size. */
+    /**
+     * Marks the subnets that the network overlaps as used. The network may have any size, because a node may have joined under another
+     * node-cidr-mask-size.
+     */
     void occupy(IpNetwork network) {
         overlapped(network).forEach(number -> count(number, 1));
     }

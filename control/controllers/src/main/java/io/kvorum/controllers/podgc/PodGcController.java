@@ -112,7 +112,10 @@ public final class PodGcController extends KeyedController {
         }
     }
 
-    /** A node that just disappeared may return, so it counts as deleted only after a delay and a second request. */
+    /**
+     * Deletes the pods whose node no longer exists. A node that just disappeared may return, so it counts as deleted only after a delay
+     * and a second request.
+     */
     private void removeOrphaned() {
         Set<String> missing = new TreeSet<>();
         for (String name : List.copyOf(suspects)) {
@@ -137,7 +140,10 @@ public final class PodGcController extends KeyedController {
                         pod, live -> NODE_GONE.marked(live, context.clock().instant())));
     }
 
-    /** The out-of-service taint declares that the node is shut down, so none of its pods is running. */
+    /**
+     * Returns the terminating pods on nodes with the out-of-service taint, which declares that the node is shut down and none of its
+     * pods is running.
+     */
     static List<Pod> leftOnSwitchedOff(Collection<Pod> pods, Collection<Node> nodes) {
         Set<String> off = nodes.stream()
                 .filter(node -> !NodeState.isReady(node) && NodeState.isOutOfService(node))
@@ -150,7 +156,10 @@ public final class PodGcController extends KeyedController {
                 .toList();
     }
 
-    /** A finalizer may keep the pod, and its controller then waits for a final phase that no kubelet will report. */
+    /**
+     * Marks the pod as failed and deletes it. Otherwise, if a finalizer keeps the pod, its controller would wait for a final phase that
+     * no kubelet will report.
+     */
     private void failAndDelete(Pod pod, UnaryOperator<Pod> explain) {
         if (!PodState.isFinished(pod)) {
             context.api()

@@ -69,7 +69,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         });
     }
 
-    /** False for a binding, for example. */
+    /** Returns true if the change to the pod affects its owner. Binding the pod to a node, for example, does not. */
     private static boolean affectsOwner(Pod before, Pod after) {
         return PodState.isDeleting(before) != PodState.isDeleting(after)
                 || PodState.isFinished(before) != PodState.isFinished(after)
@@ -120,7 +120,8 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
             }
         } catch (KubernetesClientException e) {
             if (!ApiErrors.isNamespaceTerminating(e)) {
-                // Each rejection names another pod. Writing each one would trigger the next attempt without a back-off.
+                // Each rejection message names a different pod. Writing each message to the status would trigger the
+                // next attempt without a back-off.
                 ReplicaStatus.Failure failure = replicated
                         .status(owner)
                         .failure()
@@ -154,7 +155,10 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         }
     }
 
-    /** The pods of all ReplicaSets of a Deployment, so that a rolling update first removes a pod whose node has a new one. */
+    /**
+     * Returns the pods of all ReplicaSets of the same Deployment, so that a rolling update first removes an old pod whose node already
+     * has a new pod.
+     */
     private List<Pod> related(T owner) {
         return Owners.controllerOf(owner)
                 .map(parent -> owners.controlledBy(parent.getUid()).stream()

@@ -14,7 +14,7 @@ interface ReplicatedKind<T extends HasMetadata> {
 
     int replicas(T object);
 
-    /** Null if it selects nothing. */
+    /** Returns the object's pod selector; null if the object selects no pods. */
     @Nullable
     LabelSelector selector(T object);
 

@@ -94,7 +94,10 @@ public final class ClaimReservations extends KeyedController {
         return consumers;
     }
 
-    /** The informer may be stale. A consumer that is not a pod is left to the controller that added it. */
+    /**
+     * Returns true if the consumer may still use the claim; the informer may be stale. A consumer that is not a pod is left to the
+     * controller that added it.
+     */
     private boolean mayUse(ResourceClaim claim, ResourceClaimConsumerReference consumer) {
         boolean isPod = "pods".equals(consumer.getResource())
                 && (consumer.getApiGroup() == null || consumer.getApiGroup().isEmpty());
@@ -111,12 +114,15 @@ public final class ClaimReservations extends KeyedController {
         return pod.getMetadata().getUid().equals(uid);
     }
 
-    /** A terminating pod keeps its devices until its node has released them. */
+    /** Returns true if the pod no longer needs its devices. A terminating pod keeps its devices until its node has released them. */
     private static boolean isDone(Pod pod) {
         return PodState.isFinished(pod) || (PodState.isDeleting(pod) && !PodState.isScheduled(pod));
     }
 
-    /** Fails on a concurrent write, such as the scheduler's for another pod; the claim is then reconciled again. */
+    /**
+     * Writes the claim's consumers. Fails on a concurrent write, such as the scheduler's reservation for another pod; the claim is then
+     * reconciled again.
+     */
     private ResourceClaim reserve(ResourceClaim claim, List<ResourceClaimConsumerReference> consumers) {
         boolean isFree = consumers.isEmpty() && Finalizers.has(claim, PodResourceClaims.FINALIZER);
         ResourceClaimBuilder wanted = new ResourceClaimBuilder(claim)

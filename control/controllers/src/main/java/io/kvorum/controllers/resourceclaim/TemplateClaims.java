@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 public final class TemplateClaims extends KeyedController {
     private static final String ANNOTATION = "resource.kubernetes.io/pod-claim-name";
     private static final String BY_TEMPLATE = "resource-claim-template";
-    /** The server appends five characters and truncates longer names at the end, which would cut the claim's own name. */
+    /**
+     * The maximum length of a generateName. The API server appends five characters and truncates longer names at the end, which would
+     * cut the claim's own name.
+     */
     private static final int LONGEST_PREFIX = 56;
 
     /** A claim, identified by its pod and its name in the pod's spec. */

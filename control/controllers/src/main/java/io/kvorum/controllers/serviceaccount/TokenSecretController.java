@@ -48,7 +48,7 @@ public final class TokenSecretController extends KeyedController {
     private final String authorityPem;
     private final Informer<Secret> secrets;
     private final MetadataWatch accounts;
-    /** By the key of a deleted Secret, until it is reconciled. */
+    /** The ServiceAccount of each deleted Secret, by the Secret's key, until that key is reconciled. */
     private final Map<ObjectKey, ObjectKey> accountsOfDeleted = new ConcurrentHashMap<>();
 
     private volatile @Nullable Thread firstList;
@@ -94,7 +94,10 @@ public final class TokenSecretController extends KeyedController {
         firstList = Thread.ofVirtual().name("serviceaccount-list").start(this::recheckAfterFirstList);
     }
 
-    /** A ServiceAccount that is deleted before the first list is never reported as gone. */
+    /**
+     * Checks the Secrets again after the initial list of ServiceAccounts, because the watch never reports a ServiceAccount that was
+     * deleted before that list.
+     */
     private void recheckAfterFirstList() {
         try {
             while (!accounts.awaitListed(Duration.ofMinutes(1))) {

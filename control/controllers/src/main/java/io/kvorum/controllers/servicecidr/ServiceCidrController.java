@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Marks ServiceCIDRs as ready, and delays the deletion of one until no Service has an address that only it covers. Reads ServiceCIDRs
- * and IPAddresses; writes ServiceCIDRs.
+ * Marks ServiceCIDRs as ready, and delays the deletion of a ServiceCIDR while a Service has an address that no other ServiceCIDR covers.
+ * Reads ServiceCIDRs and IPAddresses; writes ServiceCIDRs.
  */
 public final class ServiceCidrController extends KeyedController {
     private static final String FINALIZER = "networking.k8s.io/service-cidr-finalizer";
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    /** An address may have been allocated while the deletion was propagating. */
+    /** The grace period of a deleted ServiceCIDR, because an address may have been allocated while the deletion was propagating. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final ControllerContext context;

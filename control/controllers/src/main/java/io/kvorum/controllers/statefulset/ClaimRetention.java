@@ -26,8 +26,8 @@ final class ClaimRetention {
         boolean goesWithPod = !isWanted && isDelete(set, false);
         boolean isNotOurs = owners.stream().noneMatch(owner -> isOurs(owner, set, claim));
         if (!isWanted && pod.isEmpty() && (goesWithPod || isNotOurs)) {
-            // The claim was handed to its pod before that was deleted, or an earlier StatefulSet left it with data
-            // that this one never used.
+            // Either the pod became the claim's owner before the pod was deleted, or an earlier StatefulSet left the
+            // claim with data that this StatefulSet never used.
             return owners;
         }
         owners.removeIf(owner -> isOurs(owner, set, claim));

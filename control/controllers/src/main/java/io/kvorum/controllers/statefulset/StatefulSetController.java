@@ -116,7 +116,7 @@ public final class StatefulSetController extends KeyedController {
                         pod -> PodIdentity.ordinal(set, pod) >= 0 && selects(set, pod))
                 .forEach(pod -> mine.put(PodIdentity.ordinal(set, pod), pod));
         if (set.getMetadata().getDeletionTimestamp() != null) {
-            // No new revision, which the garbage collector may just have deleted.
+            // Do not create a revision: the garbage collector may just have deleted it.
             Optional.ofNullable(set.getStatus())
                     .map(StatefulSetStatus::getUpdateRevision)
                     .ifPresent(revision -> new Round(key, set, mine, revision).report());
@@ -192,7 +192,10 @@ public final class StatefulSetController extends KeyedController {
             }
         }
 
-        /** Performs the next step. With OrderedReady, that is one step, and only after the previous one is complete. */
+        /**
+         * Creates, deletes and updates pods. With OrderedReady, performs only one such step, and only after the previous step is
+         * complete.
+         */
         void play() {
             if (!grow() || !shrink() || isOnDelete()) {
                 return;
@@ -226,7 +229,10 @@ public final class StatefulSetController extends KeyedController {
             return false;
         }
 
-        /** Without a partition, a pod that the update has not reached yet is recreated as it was. */
+        /**
+         * Returns the number of leading ordinals whose pods are recreated with the current revision. Without a partition, these are the
+         * pods that the update has not reached yet.
+         */
         private int keptAtCurrentRevision() {
             var strategy = set.getSpec().getUpdateStrategy();
             boolean hasPartition = strategy == null || strategy.getRollingUpdate() != null;
@@ -241,13 +247,16 @@ public final class StatefulSetController extends KeyedController {
                 return false;
             }
             if (PodState.phase(pod).equals("Pending")) {
-                statefulPods.createClaims(set, pod); // they may have been deleted
+                statefulPods.createClaims(set, pod); // the claims may have been deleted
             }
             statefulPods.restoreLabels(set, pod);
             return isAvailable(pod);
         }
 
-        /** In order, an unavailable pod is deleted only if no pod before it is unavailable. */
+        /**
+         * Deletes the pods whose ordinals are out of range; returns false if later steps must wait. With OrderedReady, an unavailable
+         * pod is deleted only if all pods with lower ordinals are available.
+         */
         private boolean shrink() {
             for (Map.Entry<Integer, Pod> entry : mine.descendingMap().entrySet()) {
                 if (isWanted(entry.getKey())) {

@@ -182,7 +182,10 @@ public final class ClaimBinder extends KeyedController {
         }
     }
 
-    /** A class that was created with its claim may not be cached yet, and it decides whether the claim must wait. */
+    /**
+     * Returns the claim's StorageClass, which decides whether the claim must wait. A class that was created together with the claim may
+     * not be cached yet.
+     */
     private Optional<StorageClass> classOf(PersistentVolumeClaim claim) {
         String name = VolumeMatch.className(claim);
         ObjectKey key = ObjectKey.ofCluster(name);
@@ -205,7 +208,10 @@ public final class ClaimBinder extends KeyedController {
                 .filter(volume -> node.isEmpty() || VolumeMatch.isReachable(volume, node.get()));
     }
 
-    /** Writes the volume's claimRef first, so that it never has two claims. A stale read causes a retry. */
+    /**
+     * Binds the claim to the volume. Writes the volume's claimRef first, so that the volume never has two claims. A stale read causes a
+     * retry.
+     */
     private Result bind(PersistentVolume volume, PersistentVolumeClaim claim) {
         Optional<PersistentVolume> held = reserve(volume, claim);
         if (held.isEmpty()) {
@@ -231,7 +237,7 @@ public final class ClaimBinder extends KeyedController {
         return Result.done();
     }
 
-    /** Returns empty if another claim reserved the volume first. */
+    /** Reserves the volume for the claim; returns empty if another claim reserved the volume first. */
     private Optional<PersistentVolume> reserve(PersistentVolume volume, PersistentVolumeClaim claim) {
         if (isHeldBy(volume, claim)) {
             return Optional.of(volume);
@@ -261,7 +267,9 @@ public final class ClaimBinder extends KeyedController {
                 .build();
     }
 
-    /** The selected node stays only on a claim whose volume was provisioned for it. */
+    /**
+     * Returns the claim with the volume's name set. The claim keeps its selected node only if the volume was provisioned for this claim.
+     */
     private static PersistentVolumeClaim named(PersistentVolumeClaim claim, PersistentVolume volume) {
         boolean isStatic = VolumeAnnotations.of(volume, VolumeAnnotations.BOUND_BY_CONTROLLER)
                         .isPresent()

@@ -4,7 +4,10 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The UIDs of the most recently deleted claims, whose volumes may not exist or have the phase Bound yet. Thread-safe. */
+/**
+ * The UIDs of the most recently deleted claims. The volume of such a claim may not exist yet, or may not be in the phase Bound yet.
+ * Thread-safe.
+ */
 final class DeletedClaims {
     private static final int KNOWN = 1000;
 

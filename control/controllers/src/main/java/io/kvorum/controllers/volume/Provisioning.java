@@ -73,7 +73,7 @@ final class Provisioning {
                         .formatted(provisioner));
     }
 
-    /** For a claim that was created before there was a default class. */
+    /** Assigns the default StorageClass to a claim that was created before there was a default class. */
     private void giveDefaultClass(PersistentVolumeClaim claim) {
         Optional<String> preset = VolumeMatch.isWithoutClass(claim) ? defaultClass() : Optional.empty();
         if (preset.isEmpty()) {

@@ -96,7 +96,7 @@ public final class VolumePhases extends KeyedController {
                                 : live);
     }
 
-    /** A volume that was provisioned for a claim that got another one meanwhile. */
+    /** Returns true if the volume was provisioned for a claim that has since been bound to another volume. */
     private static boolean isSurplus(PersistentVolume volume, PersistentVolumeClaim claim) {
         return VolumeMatch.hasVolume(claim)
                 && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())
@@ -104,7 +104,10 @@ public final class VolumePhases extends KeyedController {
                         .isPresent();
     }
 
-    /** Confirms with the API server, because a stale cache must not release a volume whose claim exists. */
+    /**
+     * Returns the referenced claim. Confirms with the API server, because a stale cache must not cause the release of a volume whose
+     * claim exists.
+     */
     private Optional<PersistentVolumeClaim> claimOf(ObjectReference holder) {
         ObjectKey key = new ObjectKey(holder.getNamespace(), holder.getName());
         return claims.find(key)
@@ -139,7 +142,7 @@ public final class VolumePhases extends KeyedController {
         return volume.getStatus() != null && phase.equals(volume.getStatus().getPhase());
     }
 
-    /** Returns false if the status is already set. */
+    /** Sets the volume's phase and message; returns false if the status already has them. */
     private boolean say(PersistentVolume volume, String phase, String message) {
         if (isSaid(volume, phase)) {
             return false;

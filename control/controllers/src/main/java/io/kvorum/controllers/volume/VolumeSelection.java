@@ -19,7 +19,10 @@ final class VolumeSelection {
         return VolumeMatch.best(claim, volumes.filter(volume -> hasAttributesClass(volume, claim)));
     }
 
-    /** Keeps the volumes with more access modes for the claims that need them; size decides among the others. */
+    /**
+     * Chooses the volume with the fewest access modes, so that volumes with more modes remain for the claims that need them. Size
+     * decides between volumes with equally few modes.
+     */
     static Optional<PersistentVolume> withFewestModes(PersistentVolumeClaim claim, Stream<PersistentVolume> volumes) {
         return volumes
                 .collect(Collectors.groupingBy(

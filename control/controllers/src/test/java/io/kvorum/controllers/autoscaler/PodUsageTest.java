@@ -26,7 +26,7 @@ class PodUsageTest {
     }
 
     @Test
-    void podWithoutMetricsUsesItsWholeRequestBeforeAScaleDown() {
+    void podWithoutMetricsCountsAsUsingItsFullRequestWhenScalingDown() {
         assertThat(PodUsage.replicas(List.of(uses(10), uses(10), MISSING), 3, Tolerance.DEFAULT, 50))
                 .isEqualTo(3);
     }

@@ -31,7 +31,7 @@ class ScalingHistoryTest {
     }
 
     @Test
-    void withoutBehaviorOneStepDoublesOrRaisesToFour() {
+    void withoutBehaviorOneScaleUpDoublesTheReplicasOrRaisesThemToFour() {
         assertThat(history.nextWithoutBehavior(1, 100, START)).isEqualTo(new ScalingHistory.Step(100, 4));
         assertThat(history.nextWithoutBehavior(4, 1, START.plusSeconds(15))).isEqualTo(new ScalingHistory.Step(100, 8));
     }

@@ -19,7 +19,7 @@ class DaemonPodIndexTest {
     private static final MinReady AT_ONCE = new MinReady(Duration.ZERO, Instant.EPOCH);
 
     @Test
-    void changesOfSingleNodesAddUpToTheStateOfAll() {
+    void incrementalPerNodeUpdatesMatchTheStateOfAllNodes() {
         Random random = new Random(33);
         DaemonPodIndex coverage = new DaemonPodIndex("1");
         Map<String, NodePods> nodes = new TreeMap<>();

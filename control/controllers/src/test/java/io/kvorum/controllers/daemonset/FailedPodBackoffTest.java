@@ -13,7 +13,7 @@ class FailedPodBackoffTest {
     private final FailedPodBackoff backoff = new FailedPodBackoff(nanos::get);
 
     @Test
-    void theWaitDoublesPerNodeUntilTheDaemonSetChanges() {
+    void backoffDoublesPerNodeUntilTheDaemonSetChanges() {
         assertThat(backoff.acquire(set(1), "a")).isZero();
         assertThat(backoff.acquire(set(1), "a")).hasSeconds(1);
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());

@@ -19,7 +19,7 @@ class RevisionsTest {
             .build();
 
     @Test
-    void ofEqualTemplatesTheHighestRevisionIsCurrent() {
+    void highestRevisionIsCurrentAmongEqualTemplates() {
         Deployment deployment = new DeploymentBuilder()
                 .withNewSpec()
                 .withTemplate(TEMPLATE)

@@ -67,7 +67,7 @@ class ClaimRetentionTest {
     }
 
     @Test
-    void claimOfAnEarlierStatefulSetIsDeletedOnlyIfAPodOfThisOneUsedIt() {
+    void claimOfAnEarlierStatefulSetIsDeletedOnlyIfAPodOfTheCurrentSetUsedIt() {
         StatefulSet set = set("Delete", "Retain");
 
         assertThat(ClaimRetention.owners(set, claimOf(), false, Optional.empty()))
@@ -82,7 +82,7 @@ class ClaimRetentionTest {
     }
 
     @Test
-    void anotherControllerOverrulesOnlyAPolicyThatDeletes() {
+    void anotherControllerOfAClaimOverridesOnlyTheDeleteRetentionPolicy() {
         PersistentVolumeClaim claim =
                 claimOf(new OwnerReference("v1", true, true, "ConfigMap", "operator", "other-uid"));
         assertThat(ClaimRetention.isOverruled(set("Delete", "Retain"), claim)).isTrue();

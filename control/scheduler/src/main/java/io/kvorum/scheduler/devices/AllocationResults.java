@@ -45,7 +45,10 @@ final class AllocationResults {
                 .build();
     }
 
-    /** The configuration of classes comes first, so that the claim's takes precedence. */
+    /**
+     * Returns the configuration of the allocated devices. The DeviceClasses' configuration comes first, so that the claim's
+     * configuration takes precedence.
+     */
     private static List<DeviceAllocationConfiguration> configuration(
             ResourceClaim claim, List<Choice> chosen, Map<String, DeviceClass> classes) {
         List<DeviceAllocationConfiguration> all = new ArrayList<>();
@@ -64,7 +67,7 @@ final class AllocationResults {
         return all;
     }
 
-    /** Returns null if the devices can be used on every node. */
+    /** Returns a selector for the nodes that can use the chosen devices; null if every node can. */
     private static @Nullable NodeSelector nodes(List<Choice> chosen, Node node) {
         if (chosen.stream().anyMatch(choice -> choice.device().isBoundToNode())) {
             return new NodeSelectorBuilder()

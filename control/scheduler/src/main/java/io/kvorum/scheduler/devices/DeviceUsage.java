@@ -28,7 +28,7 @@ final class DeviceUsage {
                 .forEach(id -> draw(id, -1));
     }
 
-    /** Returns false if the device is in use or its pool's counters are insufficient. */
+    /** Marks the device as used. Returns false if it is already in use or its pool's counters are insufficient. */
     boolean take(DeviceId id) {
         boolean isFree = !taken.contains(id)
                 && pools.consumption(id).entrySet().stream()

@@ -78,7 +78,7 @@ record PublishedDevice(DeviceId id, Device device, ResourceSliceSpec slice) {
                         all, new Taint(taint.getEffect(), taint.getKey(), null, taint.getValue())));
     }
 
-    /** A name without a domain is in the driver's domain. */
+    /** Looks up a value by its qualified name. A name without a domain is in the driver's domain. */
     <T> Optional<T> named(Map<String, T> values, String qualifiedName) {
         String ofDriver = id.driver() + "/";
         return values == null

@@ -59,7 +59,7 @@ record RequestedDevices(
                 requests(one.getCapacity()));
     }
 
-    /** An unknown mode is an error and must not be guessed. */
+    /** Returns true if the allocation mode requests all devices. An unknown mode is an error and must not be guessed. */
     private static boolean isAll(String mode) {
         return switch (mode == null ? "ExactCount" : mode) {
             case "All" -> true;

@@ -17,7 +17,7 @@ final class Filters {
     /** One prepared filter. */
     @FunctionalInterface
     interface Filter {
-        /** Returns no reasons if the node passes. */
+        /** Returns the reasons why the node is rejected; empty if the node passes. */
         List<String> reasonsAgainst(NodeInfo node);
     }
 
@@ -67,7 +67,10 @@ final class Filters {
         return affinities;
     }
 
-    /** A node must pass as it is, and also with its nominated pods of at least this pod's priority. */
+    /**
+     * Returns the reasons why the node is rejected. The node must pass both as it is and with its nominated pods whose priority is at
+     * least this pod's.
+     */
     List<String> reasonsAgainst(NodeInfo node) {
         List<String> reasons = firstAgainst(node);
         return !reasons.isEmpty() || node.nominated().isEmpty() ? reasons : withNominated(node);

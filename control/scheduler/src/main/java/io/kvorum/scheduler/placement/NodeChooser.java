@@ -75,7 +75,7 @@ public final class NodeChooser {
                 : VolumeFilters.obstacle(pod, cluster);
     }
 
-    /** Tests only the few nodes that the pod or its volumes are tied to, if that is the case. */
+    /** Returns the feasible nodes among the few nodes to which the pod or its volumes are restricted, if there is such a restriction. */
     private NodeInfo[] feasibleCandidates(PodInfo pod, Filters filters) {
         List<NodeInfo> feasible = new ArrayList<>();
         for (NodeInfo node : Candidates.of(pod, cluster)) {
@@ -86,7 +86,7 @@ public final class NodeChooser {
         return feasible.toArray(new NodeInfo[0]);
     }
 
-    /** The rejections cover all nodes if none is feasible. */
+    /** Returns a sample of the feasible nodes. If no node is feasible, {@code rejections} covers all nodes. */
     private NodeInfo[] sample(NodeInfo[] nodes, Filters filters, Rejections rejections) {
         NodeInfo[] feasible = new NodeInfo[sampleSize(nodes.length)];
         int position = feasible.length == nodes.length ? 0 : nextPosition % nodes.length;

@@ -49,7 +49,10 @@ final class PodAffinities {
         }
     }
 
-    /** A pod counts only if it matches all required terms. The first pod of a group that selects itself may go to any domain. */
+    /**
+     * Returns the filter for required pod affinity. An existing pod counts only if it matches all required terms. The first pod of a
+     * group that selects itself may be placed in any topology domain.
+     */
     private Filters.Filter near(PodSelector required, String topologyKey) {
         DomainCounts counts = cluster.count(required, topologyKey, NodeScope.ALL);
         @Nullable String[] domains = cluster.nodes().domains(topologyKey);

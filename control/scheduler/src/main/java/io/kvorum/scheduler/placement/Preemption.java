@@ -80,7 +80,7 @@ public record Preemption(String node, List<PodInfo> victims, long broken) {
         return false;
     }
 
-    /** Returns true while victims of an earlier choice are terminating; no more are chosen until then. */
+    /** Returns true while the victims of an earlier preemption are terminating. No further victims are chosen during that time. */
     public static boolean isMakingSpace(PodInfo pod, ClusterState cluster) {
         return pod.nominatedNode().flatMap(cluster.nodes()::find).stream()
                 .flatMap(node -> node.pods().stream())

@@ -58,7 +58,10 @@ public final class ResourceClaimFilters {
                 : Optional.empty();
     }
 
-    /** Admin access reaches devices that are in use, so a namespace label must permit it. */
+    /**
+     * Returns true if the claim requests admin access. Admin access includes devices that are in use, so a namespace label must permit
+     * it.
+     */
     private static boolean wantsAdmin(ResourceClaim claim) {
         return claim.getSpec() != null
                 && claim.getSpec().getDevices() != null
@@ -73,7 +76,10 @@ public final class ResourceClaimFilters {
                         .get(ADMIN_LABEL));
     }
 
-    /** Call it after {@link #obstacle}, which ensures that each claim exists. */
+    /**
+     * Returns the reasons why the pod's resource claims exclude the node. Call it after {@link #obstacle}, which ensures that each claim
+     * exists.
+     */
     static List<String> reasonsAgainst(PodInfo pod, NodeInfo node, ClusterState cluster) {
         List<ResourceClaim> claims = claims(pod.pod(), cluster);
         if (claims.isEmpty()) {

@@ -66,7 +66,10 @@ final class Scores {
         return capacity == 0 || used > capacity ? 1 : (double) used / capacity;
     }
 
-    /** An image counts by the share of nodes that have it, so that replicas do not gather on the first node that pulled it. */
+    /**
+     * Adds the image locality score. An image's size is weighted by the share of nodes that have the image, so that replicas are not all
+     * placed on the first node that pulled it.
+     */
     private static void addImageLocality(long[] total, PodInfo pod, NodeInfo[] nodes) {
         List<Container> containers = pod.pod().getSpec().getContainers();
         long[] bytes = null;
@@ -118,7 +121,7 @@ final class Scores {
         return weights;
     }
 
-    /** Scales the values so that the highest is 100. */
+    /** Scales the values so that the highest is 100, and adds them to the totals with this weight. */
     private static void addRelative(long[] total, long weight, long @Nullable [] values) {
         long most = values == null ? 0 : max(values);
         for (int index = 0; values != null && most > 0 && index < total.length; index++) {
@@ -126,7 +129,7 @@ final class Scores {
         }
     }
 
-    /** Stretches the values over 0 to 100. */
+    /** Scales the values so that the lowest is 0 and the highest is 100, and adds them to the totals with this weight. */
     private static void addStretched(long[] total, long weight, long @Nullable [] values) {
         if (values == null) {
             return;
@@ -138,7 +141,10 @@ final class Scores {
         }
     }
 
-    /** The first replicas weigh most: one against none outweighs any difference in load, eleven against ten hardly any. */
+    /**
+     * Adds the topology spread score, which prefers nodes with fewer matching pods in their domains. The first replicas matter most: one
+     * replica against none outweighs any difference in load, whereas eleven against ten has almost no effect.
+     */
     private static void addUncrowded(long[] total, long weight, long @Nullable [] crowds) {
         if (crowds == null) {
             return;

@@ -53,7 +53,10 @@ public final class TopologySpread {
         };
     }
 
-    /** Returns for each node the matching pods in its domains, summed over the soft constraints; null if there is none. */
+    /**
+     * Returns, for each node, the number of matching pods in its topology domains, summed over the soft constraints; null if there is no
+     * soft constraint.
+     */
     static long @Nullable [] crowds(
             PodInfo pod, List<TopologySpreadConstraint> constraints, NodeInfo[] nodes, ClusterState cluster) {
         boolean isDefault = pod.pod().getSpec().getTopologySpreadConstraints().isEmpty();

@@ -87,7 +87,7 @@ final class VolumeFilters {
         return volumes.boundTo(claim) != null || volumes.awaited(claim) != null ? Optional.empty() : UNBOUND;
     }
 
-    /** A claim may name a volume that does not exist yet or does not match it. */
+    /** Returns true if the claim is still pending. A claim may name a volume that does not exist yet or does not match the claim. */
     private static boolean isPending(PersistentVolumeClaim claim) {
         return claim.getStatus() != null
                 && "Pending".equals(claim.getStatus().getPhase())
@@ -98,7 +98,10 @@ final class VolumeFilters {
         return Optional.of("persistentvolumeclaim \"" + claim.name() + "\" " + problem);
     }
 
-    /** Requires that there is no {@link #obstacle}: each claim exists, and is bound or waits for the pod's node. */
+    /**
+     * Adds the pod's volume filters. Requires that there is no {@link #obstacle}: each claim exists, and is bound or waits for the pod's
+     * node.
+     */
     static void addTo(List<Filters.Filter> filters, PodInfo pod, ClusterState cluster) {
         List<NetworkDisks.Use> disks = NetworkDisks.of(pod.pod());
         if (pod.claims().isEmpty()) {

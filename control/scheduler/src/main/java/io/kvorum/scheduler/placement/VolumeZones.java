@@ -30,7 +30,7 @@ final class VolumeZones {
         }
     }
 
-    /** The nodes of a cluster with one zone need no labels. */
+    /** Returns true if the node has no zone or region labels, which the nodes of a single-zone cluster do not need. */
     private static boolean hasNoTopology(NodeInfo node) {
         return LABELS.stream().noneMatch(node.labels()::containsKey);
     }

@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The nodes, namespaces and placed pods, including pods that are assumed on a node while they are being bound. A change costs time
- * in proportion to the changed object, or to the pods of a changed node. Pods on a node that does not exist count for nothing.
- * Not thread-safe.
+ * The nodes, namespaces and placed pods, including pods that are assumed on a node while they are being bound. The time to apply a
+ * change is proportional to the changed object, or to the number of pods on a changed node. Pods on a node that does not exist are not
+ * counted. Not thread-safe.
  */
 public final class ClusterState {
     /** Receives the changes that can make a pending pod schedulable. */
@@ -163,9 +163,10 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the placed pods that must go for a condition to hold; empty if it fails even without all of them.
+     * Returns the placed pods that must be removed for a condition to hold; empty if the condition fails even after all candidates are
+     * removed.
      *
-     * @param candidates in the order in which they are spared
+     * @param candidates the pods that may be removed, starting with the one that should most be kept
      */
     public List<PodInfo> fewestToRemove(List<PodInfo> candidates, BooleanSupplier condition) {
         List<PodInfo> removed = new ArrayList<>(candidates);

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The storage capacity that CSI drivers report, filed by storage class and node label. Not thread-safe. */
+/** The storage capacity that CSI drivers report, indexed by storage class and node label. Not thread-safe. */
 public final class FreeStorage {
     private record Report(ObjectKey key, String storageClass, LabelSelector topology, BigDecimal bytes) {
         Map.Entry<String, String> label() {

@@ -22,15 +22,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PersistentVolumes that no claim has, in pools of equal class and node affinity. A pool is filed under a node label that its
- * affinity requires, so that a node finds its local volumes without testing those of other nodes. Not thread-safe.
+ * The unclaimed PersistentVolumes, in pools of equal class and node affinity. Each pool is indexed by a node label that its affinity
+ * requires, so that a node's local volumes are found without testing those of other nodes. Not thread-safe.
  */
 public final class FreeVolumes {
     /** The order in which {@link VolumeMatch#best} prefers volumes. */
     public static final Comparator<Free> SMALLEST_FIRST =
             Comparator.comparing(Free::bytes).thenComparing(Free::name);
 
-    /** A cache of needs or of their results that has this many entries is cleared. */
+    /** The number of entries at which a cache of claim requirements or of their search results is cleared. */
     private static final int MAX_NEEDS = 16;
 
     private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
@@ -47,7 +47,10 @@ public final class FreeVolumes {
             @Nullable LabelSelector selector,
             String attributesClass,
             int limit) {
-        /** Checks the conditions of {@link VolumeMatch#best} other than class and size, which it would parse again each time. */
+        /**
+         * Checks the conditions of {@link VolumeMatch#best} except class and size, because that method would parse these two again for
+         * each call.
+         */
         boolean accepts(PersistentVolume volume) {
             return VolumeMatch.isBlockDevice(volume) == isBlockDevice
                     && attributesClass.equals(
@@ -72,7 +75,7 @@ public final class FreeVolumes {
         }
     }
 
-    /** The pools that a node could reach when this many pools had been created. */
+    /** The pools that a node could reach when the number of created pools was {@code poolsCreated}. */
     record Reachable(String storageClass, long poolsCreated, List<Pool> pools) {}
 
     /** The free volumes of one class that the same nodes can reach. */
@@ -133,7 +136,7 @@ public final class FreeVolumes {
         return bounded(needs).computeIfAbsent(criteria, Need::new);
     }
 
-    /** The result may contain pools that have become empty. */
+    /** Returns the pools of this class that the node can reach. The result may contain pools that have become empty. */
     public List<Pool> reachableFrom(NodeInfo node, String storageClass) {
         Reachable known = node.reachablePools();
         if (known == null || known.poolsCreated != poolsCreated || !known.storageClass.equals(storageClass)) {

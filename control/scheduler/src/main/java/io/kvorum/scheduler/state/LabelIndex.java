@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Items filed under a scope, such as a namespace, and a label. Empty buckets are removed. Not thread-safe. */
+/** An index of items by scope, such as a namespace, and label. Empty buckets are removed. Not thread-safe. */
 public final class LabelIndex<T> {
     /** The key and value of the bucket for items that are filed under no label. */
     public static final String NO_LABEL = "";

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The iSCSI and Fibre Channel disks that the pods of each node use. A file system that two nodes mount is corrupted, and no driver
- * attaches such a disk to one node only. Not thread-safe.
+ * The iSCSI and Fibre Channel disks that the pods of each node use. Mounting a file system on two nodes corrupts it, and there is no
+ * driver that restricts such a disk to one node. Not thread-safe.
  */
 public final class NetworkDisks {
     /**
@@ -26,7 +26,7 @@ public final class NetworkDisks {
      * @param isShared true for a ReadWriteMany volume. ReadOnlyMany is not enough: nodes may share such a disk only if they mount it read-only.
      */
     public record Use(String disk, boolean isWriting, boolean isShared) {
-        /** A node that only reads still replays the journal. */
+        /** Returns true if the two uses of a disk conflict. Even a node that only reads replays the file system's journal. */
         private boolean collidesWith(Use other) {
             return !other.isShared && (isWriting || other.isWriting);
         }
@@ -79,7 +79,10 @@ public final class NetworkDisks {
         return !Boolean.TRUE.equals(readOnly);
     }
 
-    /** Adds the nodes that keep all others from this use: a pod there collides with it, or the disk of an ended pod is still mounted. */
+    /**
+     * Adds the nodes that prevent this use of the disk on all other nodes: those with a pod whose use conflicts, and those that still
+     * have the disk mounted for a terminated pod.
+     */
     public void collectHolders(Use wanted, Nodes nodes, Set<NodeInfo> holders) {
         Set<NodeInfo> using = new HashSet<>();
         for (Mount mount : byDisk.getOrDefault(wanted.disk, Map.of()).keySet()) {

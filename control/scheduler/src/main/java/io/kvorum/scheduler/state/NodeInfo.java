@@ -250,7 +250,10 @@ public final class NodeInfo {
                 allocatable == null || allocatable.isEmpty() ? node.getStatus().getCapacity() : allocatable);
     }
 
-    /** The report of a node that is not ready may be out of date. CSI drivers attach their volumes themselves. */
+    /**
+     * Returns the network disks that the node reports as in use. The report of a node that is not ready may be out of date. CSI drivers
+     * attach their volumes themselves.
+     */
     private static Set<String> disksOf(Node node) {
         if (node.getStatus() == null || node.getStatus().getVolumesInUse().isEmpty() || !NodeState.isReady(node)) {
             return Set.of();

@@ -16,7 +16,7 @@ public final class NodeTerms {
 
     private NodeTerms() {}
 
-    /** A missing selector matches all nodes. */
+    /** Returns true if the node matches the selector. A missing selector matches all nodes. */
     public static boolean matches(@Nullable NodeSelector selector, NodeInfo node) {
         if (selector == null) {
             return true;
@@ -29,7 +29,7 @@ public final class NodeTerms {
         return false;
     }
 
-    /** An empty term matches no node. */
+    /** Returns true if the node matches the term. An empty term matches no node. */
     public static boolean matches(NodeSelectorTerm term, NodeInfo node) {
         for (NodeSelectorRequirement requirement : term.getMatchExpressions()) {
             if (!NodeSelectors.matches(requirement, node.labels().get(requirement.getKey()))) {

@@ -95,7 +95,7 @@ public final class PodInfo {
         return pod.getSpec().getPriority() == null ? 0 : pod.getSpec().getPriority();
     }
 
-    /** The latest possible time for a pod that has not started. */
+    /** Returns the pod's start time, or the latest possible time if the pod has not started. */
     public Instant startTime() {
         return Optional.ofNullable(pod.getStatus())
                 .map(PodStatus::getStartTime)
@@ -123,7 +123,10 @@ public final class PodInfo {
         node = target;
     }
 
-    /** Compares all that the state counts and that can change after a pod is created. */
+    /**
+     * Returns true if both versions of the pod are equal in everything that the cluster state counts and that can change after creation:
+     * requests, labels and whether the pod is terminating.
+     */
     boolean countsLike(PodInfo other) {
         return requests.isSameAs(other.requests)
                 && assumed.isSameAs(other.assumed)
@@ -131,12 +134,18 @@ public final class PodInfo {
                 && labels().equals(other.labels());
     }
 
-    /** Labels can be part of the pod's own anti-affinity terms, through matchLabelKeys. */
+    /**
+     * Returns true if both versions of the pod have the same requests and affinity terms. The terms can change with the pod's labels,
+     * through matchLabelKeys.
+     */
     boolean occupiesTheSameAs(PodInfo other) {
         return requests.isSameAs(other.requests) && AffinityTerm.of(this).equals(AffinityTerm.of(other));
     }
 
-    /** Releases the previous version of the object, given one that {@link #countsLike} it. */
+    /**
+     * Replaces the pod object with a newer version for which {@link #countsLike} is true, so that the previous version can be garbage
+     * collected.
+     */
     void refresh(Pod newer) {
         pod = newer;
     }

@@ -68,7 +68,7 @@ public record PodSelector(List<Namespaces> namespaces, Set<Requirement> requirem
                 true);
     }
 
-    /** A missing selector selects nothing, an empty one everything. */
+    /** Returns the selector's requirements. A missing selector selects nothing, and an empty one selects everything. */
     private static Set<Requirement> requirements(@Nullable LabelSelector selector) {
         Set<Requirement> requirements = HashSet.newHashSet(2);
         if (selector == null) {

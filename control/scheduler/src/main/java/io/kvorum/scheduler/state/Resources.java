@@ -86,7 +86,9 @@ public record Resources(long cpu, long memory, Map<String, Long> others) {
         return new Resources(newCpu, newMemory, rest == null ? others : Map.copyOf(rest));
     }
 
-    /** Rounds up. The common forms, such as 100m and 64Mi, avoid decimal arithmetic. */
+    /**
+     * Converts a quantity to an integer, rounding up. The common forms, such as 100m and 64Mi, are converted without decimal arithmetic.
+     */
     private static long amount(Quantity quantity, boolean inThousandths) {
         long factor = switch (quantity.getFormat()) {
             case "" -> inThousandths ? 1000 : 1;
@@ -119,7 +121,10 @@ public record Resources(long cpu, long memory, Map<String, Long> others) {
         return requested(pod, false);
     }
 
-    /** The same, with an assumed amount for each container that requests no CPU or no memory. */
+    /**
+     * Returns the resources that a node must reserve for the pod, with an assumed amount for each container that requests no CPU or no
+     * memory.
+     */
     static Resources assumedFor(Pod pod) {
         return requested(pod, true);
     }

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Finds the selectors that match a pod without testing all of them: each is filed under one label that it requires. Not thread-safe. */
+/**
+ * Finds the selectors that match a pod without testing all of them: each selector is indexed by one label that it requires. Not
+ * thread-safe.
+ */
 public final class SelectorIndex<T> {
     private static final String ANY_NAMESPACE = "";
 
@@ -31,7 +34,7 @@ public final class SelectorIndex<T> {
 
     private final LabelIndex<Entry<T>> index = new LabelIndex<>();
 
-    /** Files the item under the label with the fewest other items, because many selectors may share one label. */
+    /** Indexes the item by the required label that has the fewest other items, because many selectors may share one label. */
     public Entry<T> add(PodSelector selector, T item) {
         Entry<T> entry = new Entry<>(selector, item);
         int fewest = Integer.MAX_VALUE;

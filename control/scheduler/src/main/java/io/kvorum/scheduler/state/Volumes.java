@@ -28,7 +28,7 @@ public final class Volumes {
     private final Map<String, StorageClass> classes = new HashMap<>();
     private final Map<String, Map<ObjectKey, Integer>> claimsByVolume = new HashMap<>();
     private final Map<ObjectKey, Map<NodeInfo, Integer>> podsByClaim = new HashMap<>();
-    /** By driver and then by node name, as are the limits. */
+    /** The attached volumes, keyed by driver and then by node name, like the limits. */
     private final Map<String, Map<String, Map<ObjectKey, Integer>>> attached = new HashMap<>();
 
     private final Map<String, Map<String, Integer>> limits = new HashMap<>();

@@ -10,7 +10,7 @@ final class LogTail {
 
     private LogTail() {}
 
-    /** The byte offset of the last lines of a file; its size for zero lines. */
+    /** Returns the byte offset at which the file's last {@code lines} lines start; the file's size if {@code lines} is zero. */
     static long start(Path file, long lines) throws IOException {
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "r")) {
             long end = opened.length();

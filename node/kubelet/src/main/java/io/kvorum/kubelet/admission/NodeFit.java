@@ -42,7 +42,7 @@ public final class NodeFit {
         this.used = used;
     }
 
-    /** Critical pods are admitted under node pressure, and may preempt others. */
+    /** Returns true for a critical pod. Critical pods are admitted under node pressure, and may preempt other pods. */
     public static boolean isCritical(Pod pod) {
         return priority(pod) >= CRITICAL_PRIORITY;
     }
@@ -51,7 +51,7 @@ public final class NodeFit {
         return Objects.requireNonNullElse(pod.getSpec().getPriority(), 0);
     }
 
-    /** Empty if the pod fits. */
+    /** Returns the reason to reject the pod; empty if the pod fits. */
     public Optional<Rejection> rejection() {
         return (isCritical(pod) ? Optional.<Rejection>empty() : pressure())
                 .or(this::resources)

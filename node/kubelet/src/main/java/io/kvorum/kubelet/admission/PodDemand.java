@@ -101,7 +101,10 @@ public record PodDemand(Map<String, Long> requests, List<HostPort> ports) {
                 .toList();
     }
 
-    /** A missing request is the limit; the API server has not defaulted static pods. */
+    /**
+     * Returns the container's requests. A missing request defaults to the limit, because the API server has not applied defaults to
+     * static pods.
+     */
     private static Map<String, Long> requests(Container container) {
         ResourceRequirements resources =
                 Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);

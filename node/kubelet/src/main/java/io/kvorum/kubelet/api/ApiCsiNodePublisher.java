@@ -99,7 +99,7 @@ public final class ApiCsiNodePublisher implements CsiNodePublisher {
         api.mergePatch(Node.class, key, JSON.writeValueAsString(patch));
     }
 
-    /** Owned by the Node, so that it is deleted with it. */
+    /** Returns a new CSINode that the Node owns, so that the CSINode is deleted with the Node. */
     private CSINode fresh(Node node) {
         return new CSINodeBuilder()
                 .withNewMetadata()
@@ -116,7 +116,7 @@ public final class ApiCsiNodePublisher implements CsiNodePublisher {
                 .build();
     }
 
-    /** Returns false if the CSINode does not exist yet. */
+    /** Replaces or removes the driver's entry in the CSINode; returns false if the CSINode does not exist yet. */
     private boolean replace(String driver, Optional<CSINodeDriver> entry) {
         Optional<CSINode> before = api.find(CSINode.class, key);
         if (before.isEmpty()) {

@@ -47,7 +47,10 @@ public final class ApiPodStatusSink implements PodStatusSink {
         }
     }
 
-    /** Another component may have terminated the pod. The kubelet then computes a new status from that change. */
+    /**
+     * Patches the status of a newer version of the pod. If another component has terminated the pod, the kubelet computes a new status
+     * from that change.
+     */
     private void patchNewer(Pod stored, PodStatus status) {
         PodStatus current = Objects.requireNonNullElseGet(stored.getStatus(), PodStatus::new);
         boolean isOver = "Failed".equals(current.getPhase()) || "Succeeded".equals(current.getPhase());

@@ -14,7 +14,10 @@ public final class CgroupDriverSelection {
 
     private CgroupDriverSelection() {}
 
-    /** The default is systemd on cgroup v2 with systemd. Running pods cannot be moved, so their driver stays until they are gone. */
+    /**
+     * Selects the cgroup driver. The default is the systemd driver on hosts with cgroup v2 and systemd. Running pods cannot be moved, so
+     * their driver remains in use until they are gone.
+     */
     public static CgroupDriver select(Cgroups cgroups, boolean hasSystemd, Optional<CgroupDriver> configured) {
         if (!cgroups.isUnified() || !hasSystemd) {
             if (configured.equals(Optional.of(CgroupDriver.SYSTEMD))) {

@@ -33,7 +33,8 @@ public final class CgroupManager {
     }
 
     /**
-     * The files are written with either driver: systemd applies values asynchronously, and has none for huge pages.
+     * Applies the values to the cgroup. Writes the cgroup files with either driver, because systemd applies values asynchronously and
+     * has no settings for huge pages.
      *
      * @throws io.kvorum.network.CommandFailed if systemd rejects the slice
      */
@@ -52,7 +53,7 @@ public final class CgroupManager {
         }
     }
 
-    /** A process in the cgroup may keep it; the next call tries again. */
+    /** Removes the cgroup. A process in the cgroup may prevent the removal; the next call tries again. */
     void remove(String name) {
         String path = driver.path(name);
         knownToSystemd.remove(name);

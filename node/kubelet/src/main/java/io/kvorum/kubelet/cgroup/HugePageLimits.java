@@ -27,7 +27,7 @@ record HugePageLimits(SortedMap<String, Long> capacityKibibytes) {
                 resource -> limit(pod.getSpec().getResources(), resource).orElseGet(() -> ofContainers(pod, resource)));
     }
 
-    /** A container without a limit shares the pod-level one. */
+    /** Returns the container's huge page limits. A container without its own limit shares the pod-level limit. */
     SortedMap<String, Long> ofContainer(Pod pod, Container container) {
         return forEachSize(resource -> limit(container.getResources(), resource)
                 .or(() -> limit(pod.getSpec().getResources(), resource))

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class QosCgroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QosCgroups.class);
-    /** The capacity changes when huge pages are allocated or CPUs go offline. */
+    /** The resync interval, because the capacity changes when huge pages are allocated or CPUs go offline. */
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
     private final CgroupManager cgroups;
@@ -53,7 +53,7 @@ public final class QosCgroups implements AutoCloseable {
         }
     }
 
-    /** @throws CommandFailed if they do not exist and cannot be created */
+    /** @throws CommandFailed if the QoS cgroups do not exist and cannot be created */
     void ensureCreated() {
         if (!areCreated) {
             update();
@@ -77,7 +77,10 @@ public final class QosCgroups implements AutoCloseable {
         }
     }
 
-    /** Synchronized so that an older sum cannot overwrite a newer one; pods wait for it only before the first update. */
+    /**
+     * Updates the QoS cgroups. Synchronized so that an older sum of requests cannot overwrite a newer one; pods wait for the lock only
+     * before the first update.
+     */
     synchronized void update() {
         NodeCapacity node = capacity.get();
         long burstable = burstableCpuMilliByPod.values().stream()

@@ -36,7 +36,7 @@ record CdiFiles(List<Path> directories) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The container edits that CRI cannot express. */
     private static final List<String> BEYOND_REACH = List.of("hooks", "netDevices", "intelRdt");
-    /** Only bind mounts, because the runtime creates no file systems for a container. */
+    /** The supported mount types. Only bind mounts are supported, because the runtime creates no file systems for a container. */
     private static final List<String> MOUNTABLE = List.of("", "none", "bind", "rbind");
 
     /** @throws IOException if a device has no CDI spec, or needs an unsupported container edit */
@@ -88,7 +88,10 @@ record CdiFiles(List<Path> directories) {
         return all;
     }
 
-    /** The YAML parser also reads JSON. Another driver's invalid file must not prevent a container from starting. */
+    /**
+     * Reads a CDI spec with the YAML parser, which also reads JSON. Another driver's invalid file must not prevent a container from
+     * starting.
+     */
     private static JsonNode read(Path file) throws IOException {
         try {
             Object content = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));

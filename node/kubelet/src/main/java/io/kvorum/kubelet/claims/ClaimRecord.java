@@ -31,7 +31,7 @@ record ClaimRecord(String namespace, String name, String uid, List<String> drive
         return new ClaimRecord(namespace, name, uid, drivers, ready);
     }
 
-    /** Empty if the pod has no records. */
+    /** Reads the pod's claim records; empty if the pod has no records. */
     static List<ClaimRecord> in(Path pod) throws IOException {
         try {
             return JSON.readTree(Files.readString(pod.resolve(FILE)))

@@ -44,7 +44,10 @@ public final class DraManager {
     private final DraDrivers drivers;
     private final CdiFiles files;
     private final VolumeLock turns = new VolumeLock(LONGEST_TURN);
-    /** Terminated pods. Without this, two pods that terminate together would each leave their shared claim to the other. */
+    /**
+     * The terminated pods. Without this set, two pods that terminate together would each expect the other to unprepare their shared
+     * claim.
+     */
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
     /** @param cdiDirectories the CDI spec directories, in ascending order of priority */
@@ -56,7 +59,8 @@ public final class DraManager {
     }
 
     /**
-     * Call before creating the pod's sandbox, whose network may need the devices. Idempotent.
+     * Prepares the devices of the pod's claims. Call it before creating the pod's sandbox, whose network may need the devices.
+     * Idempotent.
      *
      * @throws SetupFailed if a claim has no devices for this pod, or a driver fails to prepare them
      */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param parser throws {@link IllegalArgumentException} or {@link ArithmeticException} for an invalid value
  */
 public record KubeletType<T>(String name, String expected, Function<String, T> parser) {
-    /** The kernel rejects a higher pids.max. */
+    /** The highest value that the kernel accepts for pids.max. */
     private static final long MAX_PIDS = 4_194_304;
 
     private static final List<String> RESERVABLE = List.of("cpu", "memory", "ephemeral-storage", "pid");
@@ -136,7 +136,7 @@ public record KubeletType<T>(String name, String expected, Function<String, T> p
         });
     }
 
-    /** Returns empty for 0% and 100%, which disable a threshold, as upstream. */
+    /** Parses a threshold value. Returns empty for 0% and 100%, which disable a threshold, as in upstream. */
     private static Optional<ThresholdValue> amount(String text) {
         if (!text.endsWith("%")) {
             return Optional.of(ThresholdValue.of(bytes(text)));

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * The time that pods get to stop when the host shuts down.
  *
- * @param periods by the lowest pod priority that each applies to; empty if graceful node shutdown is disabled
+ * @param periods the grace periods, keyed by the lowest pod priority that each applies to; empty if graceful node shutdown is disabled
  * @param isConfigured true if the administrator set the periods, which selects upstream's behaviour in all details
  */
 public record ShutdownSettings(SortedMap<Integer, Duration> periods, boolean isConfigured) {

@@ -19,7 +19,7 @@ public record CniDirectories(Path configurations, Path plugins) {
     /** The standard CNI directories, which network add-ons use and which are containerd's defaults. */
     public static final CniDirectories USUAL = new CniDirectories(Path.of("/etc/cni/net.d"), Path.of("/opt/cni/bin"));
 
-    /** containerd needs the first; network add-ons use the others without installing them. */
+    /** The basic CNI plugins. containerd needs loopback; network add-ons use the others without installing them. */
     private static final List<String> BASIC = List.of("loopback", "bridge", "host-local", "portmap");
 
     public static CniDirectories of(PodNetwork network, NodePaths paths) {
@@ -29,7 +29,10 @@ public record CniDirectories(Path configurations, Path plugins) {
         };
     }
 
-    /** Links all plugins of that host directory and keeps other plugins. K3s's links are replaced, because they point to its binary. */
+    /**
+     * Links all plugins in the host directory {@code source}, and keeps other installed plugins. Replaces K3s's links, because they
+     * point to the K3s binary.
+     */
     void linkPlugins(Path source) throws IOException {
         Files.createDirectories(plugins);
         try (Stream<Path> all = Files.list(source)) {

@@ -13,12 +13,15 @@ import tools.jackson.databind.ObjectMapper;
 
 /**
  * Cleans up the per-pod CNI state under {@code /var/lib/cni}. The CNI library and plugins do not sync these files, so a power failure
- * leaves some of them empty. Used only by the thread that starts containerd, before it does.
+ * leaves some of them empty. Used only by the thread that starts containerd, before containerd starts.
  */
 final class CniStateCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(CniStateCleanup.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** One file per address; the directory also has a lock file and the last allocated address. */
+    /**
+     * The pattern of address file names. The directory has one file per address, and also a lock file and a file with the last allocated
+     * address.
+     */
     private static final String ADDRESS = "[0-9.]+|[0-9a-f:]*:[0-9a-f:]*";
 
     private final Path directory;
@@ -27,7 +30,10 @@ final class CniStateCleanup {
         this.directory = directory;
     }
 
-    /** Removes cached results that are not valid JSON, which keep containerd from removing their sandbox. It does not need them. */
+    /**
+     * Removes cached CNI results that are not valid JSON, because they keep containerd from removing their sandbox. containerd does not
+     * need these results.
+     */
     void removeUnreadableResults() {
         remove("results", file -> !isJson(file));
     }

@@ -23,11 +23,11 @@ public record ContainerDefaults(String runtime, String snapshotter) {
     private static final List<String> FILE_SYSTEMS = List.of("btrfs", "zfs");
 
     /**
-     * Without its snapshotter, containerd would run no pods and report that only in its own log.
+     * Checks that containerd can use the snapshotter. Without it, containerd would run no pods and report that only in its own log.
      *
      * @param configuration containerd's configuration
      * @param root containerd's data directory
-     * @throws ContainerdUnavailable if containerd lacks the snapshotter, or it cannot work in that directory
+     * @throws ContainerdUnavailable if containerd lacks the snapshotter, or the snapshotter cannot work in that directory
      */
     void requireSnapshotter(String configuration, Path root) throws IOException {
         Pattern plugin = Pattern.compile("proxy_plugins\\.[\"']?" + Pattern.quote(snapshotter) + "[\"']?\\s*]");

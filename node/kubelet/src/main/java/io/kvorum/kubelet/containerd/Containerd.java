@@ -49,9 +49,9 @@ public final class Containerd implements AutoCloseable {
     }
 
     /**
-     * Returns when containerd responds.
+     * Starts or adopts containerd, and returns when it responds.
      *
-     * @throws ContainerdUnavailable if it does not within a minute
+     * @throws ContainerdUnavailable if containerd does not respond within a minute
      */
     public void start() {
         // /run is empty after a reboot.
@@ -70,7 +70,10 @@ public final class Containerd implements AutoCloseable {
         keeper = Thread.ofVirtual().name("containerd-keeper").start(this::keepAlive);
     }
 
-    /** After an upgrade, or a change of --prefer-bundled-bin, the running containerd is a different binary. */
+    /**
+     * Returns true if the running containerd is the selected binary. It is a different binary after an upgrade or a change of
+     * --prefer-bundled-bin.
+     */
     private boolean isSelectedProgram(ProcessHandle running) {
         try {
             return Files.isSameFile(
@@ -145,7 +148,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** The file may contain registry credentials. */
+    /** Writes a file with restricted permissions, because the file may contain registry credentials. */
     private static void writeSecret(Path file, String text) throws IOException {
         Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rw-------");
         if (Files.exists(file)) {
@@ -161,7 +164,7 @@ public final class Containerd implements AutoCloseable {
         return "runtime-endpoint: unix://%s%n".formatted(settings.paths().containerdSocket());
     }
 
-    /** The PID may have been reused, so the command line is checked too. */
+    /** Finds the containerd process of a previous run. Checks the command line too, because the PID may have been reused. */
     private Optional<ProcessHandle> findPrevious() {
         try {
             long pid = Long.parseLong(Files.readString(pidFile).strip());
@@ -267,7 +270,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** containerd appends to its log, so the file can be truncated while it is open. */
+    /** Limits the size of containerd's log. containerd appends to the log, so the file can be truncated while it is open. */
     private void boundLog() {
         Path log = settings.paths().containerdLog();
         try {

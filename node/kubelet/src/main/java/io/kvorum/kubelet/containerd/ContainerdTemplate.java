@@ -24,7 +24,10 @@ public final class ContainerdTemplate {
 
     private ContainerdTemplate() {}
 
-    /** The cgroup driver that the template gives runc, which the kubelet must use too; empty if it leaves the choice. */
+    /**
+     * Returns the cgroup driver that the template sets for runc, which the kubelet must use too; empty if the template does not choose a
+     * driver.
+     */
     public static Optional<CgroupDriver> cgroupDriver(Path configuration) {
         String text;
         try {

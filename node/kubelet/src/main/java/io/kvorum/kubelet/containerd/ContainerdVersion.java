@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 /** The version of a containerd binary. */
 public record ContainerdVersion(int major, int minor) {
     private static final Pattern NUMBER = Pattern.compile("\\sv?(\\d{1,4})\\.(\\d{1,4})\\.");
-    /** Allows for the first read of the binary from an SD card. */
+    /** The deadline of the version query, long enough for the first read of the binary from an SD card. */
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-    /** Empty if the binary does not run on this host. */
+    /** Returns the binary's version; empty if the binary does not run on this host. */
     static Optional<ContainerdVersion> of(Path program) {
         try {
             return parse(Command.of(DEADLINE, program.toString(), "--version").runOrThrow());
@@ -31,12 +31,15 @@ public record ContainerdVersion(int major, int minor) {
                 : Optional.empty();
     }
 
-    /** Since 2.0, imports and pulls use the transfer service by default, and it unpacks only for the default snapshotter. */
+    /**
+     * Returns true from containerd 2.0 on, where imports and pulls use the transfer service by default. That service unpacks images only
+     * for the default snapshotter.
+     */
     boolean hasTransferService() {
         return major >= 2;
     }
 
-    /** Version 1 of the CRI came with containerd 1.6. */
+    /** Returns true from containerd 1.6 on, which introduced version 1 of the CRI. */
     boolean isSupported() {
         return major > 1 || (major == 1 && minor >= 6);
     }

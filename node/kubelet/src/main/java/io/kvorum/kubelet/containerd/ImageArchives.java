@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageArchives {
     private static final Logger LOG = LoggerFactory.getLogger(ImageArchives.class);
     private static final Duration DEADLINE = Duration.ofMinutes(10);
-    /** The key prefix, before an archive's name, for the images that it contained. */
+    /** The prefix of the key that records an archive's images. The archive's name follows the prefix. */
     private static final String CONTENT = "images of ";
 
     /** The tag of an on-demand archive that matches every tag of its image. */
@@ -196,7 +196,7 @@ public final class ImageArchives {
         }
     }
 
-    /** False if the archive cannot be imported. */
+    /** Imports one archive; returns false if it cannot be imported. */
     private boolean importOne(Path archive) {
         long start = System.nanoTime();
         try {

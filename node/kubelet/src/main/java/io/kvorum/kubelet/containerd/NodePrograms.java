@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Selects the programs that a node runs: the host's where it has them, otherwise the bundled ones. Programs that must be of
- * one version are selected together. Immutable.
+ * Selects the programs that a node runs: those installed on the host if they exist, otherwise the bundled ones. Programs that must have
+ * the same version are selected together. Immutable.
  */
 public final class NodePrograms {
     private static final String CONTAINERD = "containerd";
@@ -26,7 +26,7 @@ public final class NodePrograms {
             List.of("bridge"),
             List.of("conntrack"),
             List.of("zstd"));
-    /** A node starts without these; what needs one reports that it is missing. */
+    /** The optional programs. A node starts without them; a feature that needs one reports that the program is missing. */
     private static final List<String> OPTIONAL = List.of("ip6tables", "conntrack", "zstd");
 
     private static final List<String> PROGRAM_DIRECTORIES =
@@ -81,7 +81,10 @@ public final class NodePrograms {
                         + " install containerd with your package manager, or upgrade the system");
     }
 
-    /** The install script may have linked the host's ctr to Kvorum, which would call itself. */
+    /**
+     * Returns the ctr binary to use. The install script may have linked the host's ctr to Kvorum, so running that link would make Kvorum
+     * call itself.
+     */
     private Path ctrOf(Path directory) {
         Path ctr = directory.resolve("ctr");
         try {

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.csi;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A volume record is empty or corrupt, as a power failure can leave one that K3s wrote. */
+/** Thrown when a volume record is empty or corrupt. A power failure can leave a record that K3s wrote in this state. */
 final class CorruptVolumeRecord extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -14,7 +14,10 @@ public final class CsiDrivers {
         return Optional.ofNullable(drivers.get(name));
     }
 
-    /** Waits, because after a reboot a driver's pod starts together with the pods that need it. */
+    /**
+     * Returns the client of the named driver, and waits up to {@code longest} for the driver to register. After a reboot, a driver's pod
+     * starts together with the pods that need the driver.
+     */
     synchronized Optional<CsiNodeClient> await(String name, Duration longest) throws InterruptedException {
         long until = System.nanoTime() + longest.toNanos();
         long leftMillis = longest.toMillis();

@@ -199,7 +199,7 @@ public final class CsiMounter {
         Optional<Path> staging = staging(job);
         if (staging.isPresent()) {
             Files.createDirectories(staging.get());
-            // K3s's kubelet expects the record there after a migration back to K3s.
+            // After a migration back to K3s, K3s's kubelet expects a record in the volume's node-level directory.
             record(job)
                     .write(directories.ofNode(
                             job.inPod(), job.volume().driver(), job.volume().handle()));
@@ -244,7 +244,10 @@ public final class CsiMounter {
         return plain;
     }
 
-    /** A running pod keeps its volume even if the driver returns an error. */
+    /**
+     * Republishes the volume if its driver requires that, and expands the volume if it has grown. A running pod keeps its volume even if
+     * the driver returns an error.
+     */
     private void refresh(Pod pod, CsiVolume volume, Optional<ClaimedVolume> claimed) {
         CsiDriverSettings settings = CsiDriverSettings.of(objects.storageDriver(volume.driver()));
         boolean grew = claimed.filter(each -> growth(each).isPresent()).isPresent();
@@ -281,7 +284,9 @@ public final class CsiMounter {
                         .filter(now -> now.getNumericalAmount().compareTo(known.getNumericalAmount()) > 0);
     }
 
-    /** The pod does not wait for the expansion, which is retried while it runs. */
+    /**
+     * Expands the file system of a volume that has grown. A failure does not block the pod: the expansion is retried while the pod runs.
+     */
     private void expand(Job job, ClaimedVolume claimed) throws IOException {
         Optional<Quantity> capacity = growth(claimed);
         if (capacity.isEmpty() || !job.abilities().contains(Ability.EXPAND)) {

@@ -19,7 +19,7 @@ final class CsiNodeClient {
         STAGE(1),
         TELL_STATISTICS(2),
         EXPAND(3),
-        /** Later CSI versions removed it and do not reuse its number. */
+        /** Later CSI versions removed this capability and do not reuse its number. */
         TELL_CONDITION(4),
         MANY_WRITERS_ON_A_NODE(5),
         MOUNT_FOR_GROUP(6);
@@ -39,7 +39,7 @@ final class CsiNodeClient {
     private static final Duration QUICK = Duration.ofSeconds(15);
     /** The timeout of periodic calls. */
     private static final Duration BRIEF = Duration.ofSeconds(2);
-    /** Formatting or checking a large file system is slow, and a retry would not be faster. */
+    /** The timeout of slow calls. Formatting or checking a large file system takes long, and a retry would not be faster. */
     private static final Duration SLOW = Duration.ofMinutes(2);
 
     private final PluginSocket socket;

@@ -32,7 +32,10 @@ final class CsiUnmounter {
         }
     }
 
-    /** Also empty if the record is corrupt and nothing is left to release, as after a power failure. */
+    /**
+     * Reads the volume's record. Returns empty if there is no record, or if the record is corrupt and nothing is left to release, as
+     * after a power failure.
+     */
     private Optional<VolumeRecord> recordOf(InPod volume) throws IOException {
         try {
             return VolumeRecord.in(directories.of(volume));
@@ -66,7 +69,7 @@ final class CsiUnmounter {
         if (mounts.isMounted(target)) {
             throw damaged;
         }
-        // Never recursively, because the content may be the volume's data.
+        // Never delete recursively, because the directory may contain the volume's data.
         Files.deleteIfExists(target);
         VolumeRecord.delete(directories.of(volume));
     }
@@ -81,7 +84,7 @@ final class CsiUnmounter {
             turns.take(record, () -> {
                 Path target = directories.target(volume);
                 driver.unpublish(record.handle(), target);
-                // Never recursively, because the content may be the volume's data.
+                // Never delete recursively, because the directory may contain the volume's data.
                 Files.deleteIfExists(target);
                 if (!record.isInline() && !isElsewhere(record, volume)) {
                     unstage(driver, record, volume);

@@ -51,9 +51,9 @@ public final class PluginRegistry implements AutoCloseable {
     /**
      * The registration state of a socket.
      *
-     * @param file distinguishes it from a later socket of the same name
-     * @param driver the driver that it registered
-     * @param settled true if it needs no further work
+     * @param file distinguishes this socket from a later socket of the same name
+     * @param driver the driver that was registered through this socket
+     * @param settled true if the socket needs no further work
      */
     private record Plugin(String file, Optional<Driver> driver, boolean settled, int failures, Instant retryAt) {
         static Plugin found(String file, Optional<Driver> driver) {

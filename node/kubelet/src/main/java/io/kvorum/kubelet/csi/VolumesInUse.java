@@ -32,7 +32,10 @@ public final class VolumesInUse {
         return List.copyOf(names);
     }
 
-    /** Skips a corrupt record, which would block the whole node status. Releasing the volume reports the error. */
+    /**
+     * Reads the volume's record. Returns empty for a corrupt record, which would otherwise block the whole node status. The error is
+     * reported when the volume is released.
+     */
     private Optional<VolumeRecord> record(InPod volume) {
         try {
             return VolumeRecord.in(directories.of(volume));

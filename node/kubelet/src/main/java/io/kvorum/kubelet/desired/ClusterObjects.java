@@ -43,7 +43,7 @@ public interface ClusterObjects {
     /** Requests a new service account token that is bound to the pod. */
     Token token(PodRef pod, String serviceAccount, Optional<String> audience, long expirationSeconds);
 
-    /** The token is secret: its text never appears in {@link #toString}. */
+    /** A service account token. Its text is secret and never appears in {@link #toString}. */
     record Token(String text, Instant issued, Instant expires) {
         @Override
         public String toString() {

@@ -31,9 +31,9 @@ public final class ContainerEnvironment {
     }
 
     /**
-     * The variables in order: envFrom, then env, then the Service variables that are not overridden.
+     * Returns the variables in order: envFrom, then env, then the Service variables that are not overridden.
      *
-     * @param files reads a variable from a file that the pod wrote; empty if it is optional and missing
+     * @param files reads a variable from a file that the pod wrote, and returns empty if the variable is optional and missing
      */
     public Map<String, String> of(
             Container container, PodFields fields, Function<FileKeySelector, Optional<String>> files) {

@@ -55,8 +55,8 @@ public record PodFields(
     }
 
     /**
-     * Includes the two annotations that a kubelet adds to its own copy of a pod. The creation time stays the same across kubelet
-     * restarts.
+     * Returns the pod's annotations, including the two that a kubelet adds to its own copy of a pod. The creation time stays the same
+     * across kubelet restarts.
      */
     private Map<String, String> annotations() {
         Map<String, String> annotations =
@@ -87,7 +87,7 @@ public record PodFields(
                         .collect(Collectors.joining("\n"));
     }
 
-    /** As in a Go string literal. */
+    /** Escapes a character as in a Go string literal. */
     private static String escaped(int character) {
         int named = "\\\"\007\b\f\n\r\t\013".indexOf(character);
         if (named >= 0) {
@@ -106,7 +106,10 @@ public record PodFields(
         return Character.isBmpCodePoint(character) ? "\\u%04x".formatted(character) : "\\U%08x".formatted(character);
     }
 
-    /** A container's request or limit divided by the divisor, rounded up; a missing limit is the pod's, or else the node's allocatable amount. */
+    /**
+     * Returns a container's request or limit divided by the divisor, rounded up. A missing limit defaults to the pod's limit, or else to
+     * the node's allocatable amount.
+     */
     public String resource(ResourceFieldSelector selector, Container own) {
         Container container = selector.getContainerName() == null
                         || selector.getContainerName().isEmpty()

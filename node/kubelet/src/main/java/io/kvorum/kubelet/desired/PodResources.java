@@ -28,7 +28,10 @@ public final class PodResources {
         return ResourceAmounts.of(both);
     }
 
-    /** The amounts of the pod's cgroup, including overhead. Container limits apply only if every container has one. */
+    /**
+     * Returns the requests and limits of the pod's cgroup, including overhead. Container limits apply only if every container has a
+     * limit.
+     */
     public ResourceAmounts total() {
         ResourceAmounts sum = sumOfContainers().under(declared);
         return sum.plus(overhead)
@@ -64,7 +67,10 @@ public final class PodResources {
         return sum.withLimits(cpuBounded ? sum.cpuLimitMilli() : 0, memoryBounded ? sum.memoryLimit() : 0);
     }
 
-    /** Uses the pod's limit for a container without one, because runtimes such as the JVM read the limit from their own cgroup. */
+    /**
+     * Returns the requests and limits of a container. A container without a limit gets the pod's limit, because runtimes such as the JVM
+     * read the limit from their own cgroup.
+     */
     public ResourceAmounts of(Container container) {
         ResourceAmounts own = ResourceAmounts.of(container);
         long cpuLimit = own.cpuLimitMilli() > 0 ? own.cpuLimitMilli() : declared.cpuLimitMilli();
@@ -79,8 +85,9 @@ public final class PodResources {
     }
 
     /**
-     * A container's memory request for its OOM score, with its share of what the pod requests beyond its containers. A sidecar counts
-     * as at least the smallest regular container, so that the kernel does not kill it first.
+     * Returns the memory request that determines a container's OOM score. It includes the container's share of the amount by which the
+     * pod's request exceeds the requests of its containers. A sidecar counts as requesting at least as much as the smallest regular
+     * container, so that the kernel does not kill the sidecar first.
      */
     public long memoryRequestOf(Container container) {
         long ofContainers = sumOfContainers().memoryRequest();

@@ -52,7 +52,10 @@ public enum QosClass {
         return guaranteed ? GUARANTEED : BURSTABLE;
     }
 
-    /** The name of the cgroup that holds the pods of this class. That of Guaranteed holds the other two as well. */
+    /**
+     * Returns the name of the cgroup that contains the pods of this class. The Guaranteed cgroup also contains the cgroups of the other
+     * two classes.
+     */
     public String cgroup() {
         return switch (this) {
             case GUARANTEED -> "/kubepods";

@@ -11,7 +11,10 @@ import java.util.Map;
 public final class VariableExpansion {
     /** The Linux limit for one argument or variable. */
     private static final int MAX_STRING_CHARS = 128 << 10;
-    /** For the environment, and for the command and the arguments each. Linux allows 2 MiB for all together by default. */
+    /**
+     * The size limit that applies separately to the environment, the command and the arguments. By default, Linux allows 2 MiB for all
+     * three together.
+     */
     private static final int MAX_TOTAL_CHARS = 4 << 20;
 
     private VariableExpansion() {}

@@ -39,7 +39,7 @@ public record AllocatedDevices(
         access = List.copyOf(access);
     }
 
-    /** Adds the devices to the container. Its own variables override those of plugins. */
+    /** Adds the devices to the container's configuration. The container's own environment variables override those of plugins. */
     public ContainerConfig addTo(ContainerConfig config) {
         if (ids.isEmpty()) {
             return config;

@@ -29,7 +29,10 @@ final class DeviceAllocations {
     private final Map<Holder, List<String>> held = new TreeMap<>();
     private boolean isRecalled;
     private int recalls;
-    /** The pods that terminated during {@link #recall}, whose containers its list may still include. */
+    /**
+     * The pods that terminated during {@link #recall}. The allocations that are being restored may still include the containers of these
+     * pods.
+     */
     private final Set<String> endedMeanwhile = new HashSet<>();
 
     /**
@@ -93,9 +96,9 @@ final class DeviceAllocations {
     }
 
     /**
-     * Allocates devices to the container: those that it has, then the preferred ones, then any.
+     * Allocates devices to the container: first those that it already has, then the preferred ones, then any others.
      *
-     * @return empty if too few are free; the container then keeps its devices
+     * @return empty if too few devices are free; the container then keeps its current devices
      */
     synchronized Optional<List<String>> take(Holder holder, int count, Set<String> usable, List<String> preferred) {
         List<String> taken = new ArrayList<>(kept(holder, usable, count));

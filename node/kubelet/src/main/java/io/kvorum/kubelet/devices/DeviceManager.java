@@ -73,7 +73,10 @@ public final class DeviceManager implements AutoCloseable {
     private final Path directory;
     private final Supplier<List<io.kvorum.cri.runtime.Container>> containers;
     private final Map<String, Offer> offers = new ConcurrentHashMap<>();
-    /** Includes those from before a restart, so that their pods wait for the plugin instead of running without devices. */
+    /**
+     * The known resource names. Includes resources from before a kubelet restart, so that their pods wait for the plugin instead of
+     * running without devices.
+     */
     private final Set<String> resources = new ConcurrentSkipListSet<>();
 
     private final DeviceAllocations holdings = new DeviceAllocations();
@@ -190,7 +193,7 @@ public final class DeviceManager implements AutoCloseable {
         }
     }
 
-    /** By resource. A resource whose plugin has disconnected has no healthy devices. */
+    /** Returns the device counts by resource. A resource whose plugin has disconnected has no healthy devices. */
     public SortedMap<String, DeviceCount> counts() {
         SortedMap<String, DeviceCount> counts = new TreeMap<>();
         for (String resource : resources) {

@@ -39,8 +39,8 @@ public class Disks {
     private static final Path BLOCK = Path.of("/sys/class/block");
 
     /**
-     * The device to use among these paths to one disk. Without multipathd it is the one already in use, because the kernel treats each
-     * path as a separate disk, and mounting two of them corrupts the file system.
+     * Selects the device to use among several paths to one disk. Without multipathd, selects the path that is already in use, because
+     * the kernel treats each path as a separate disk, and mounting two of them corrupts the file system.
      */
     public Optional<Path> disk(List<String> devices) throws IOException {
         SortedSet<Path> ways = new TreeSet<>();
@@ -108,7 +108,7 @@ public class Disks {
         } else if (found.exitCode() != 0) {
             throw new DiskFailed("failed to detect the contents of disk %s: %s"
                     .formatted(device, found.errors().strip()));
-        } else if (!readOnly && !BlockDevices.isHeld(device)) { // Another pod may be using it.
+        } else if (!readOnly && !BlockDevices.isHeld(device)) { // Another pod may be using the disk.
             Command.Outcome check =
                     Command.of(SLOW, "fsck", "-a", device.toString()).run();
             if ((check.exitCode() & DAMAGED) != 0) {
@@ -118,7 +118,10 @@ public class Disks {
         }
     }
 
-    /** The kernel reads a SCSI disk's size once, and the disk may have grown since. */
+    /**
+     * Makes the kernel rescan the size of a SCSI disk. The kernel otherwise reads the size only once, and the disk may have grown since
+     * then.
+     */
     private static void askForSize(Path device) {
         Path ask = BLOCK.resolve(device.getFileName()).resolve("device/rescan");
         try {
@@ -134,8 +137,8 @@ public class Disks {
     }
 
     /**
-     * The kernel caches a disk's blocks while any process has it open. If another node has written since, a formatted disk would still
-     * look blank.
+     * Discards the kernel's cached blocks of a disk that is not in use. The kernel keeps them while any process has the disk open, so a
+     * disk that another node has formatted in the meantime would still look blank.
      */
     private static void forgetWhatWasRead(Path device) {
         if (!BlockDevices.isHeld(device)) {
@@ -163,7 +166,10 @@ public class Disks {
         }
     }
 
-    /** blkid(8) returns the same status for an unreadable disk and for unrecognized data. */
+    /**
+     * Throws unless the volume is writable and the disk starts with only zeros. blkid(8) returns the same status for a blank disk, an
+     * unreadable disk and unrecognized data.
+     */
     private static void requireBlank(Path device, boolean readOnly) {
         if (readOnly) {
             throw new DiskFailed("the disk is unformatted and the volume is read-only");
@@ -184,7 +190,7 @@ public class Disks {
     /**
      * Waits until unmounted file systems are flushed to the disks.
      *
-     * @return false if a process still has files open on them after that time
+     * @return false if a process still has files open on these file systems after the timeout
      */
     public boolean awaitWritten(List<String> devices, Duration timeout) throws IOException, InterruptedException {
         long until = System.nanoTime() + timeout.toNanos();
@@ -197,7 +203,10 @@ public class Disks {
         return true;
     }
 
-    /** An unmounted file system stays active while a file is open, and flushes its data when that is closed. */
+    /**
+     * Returns true if the kernel still uses any of the devices. An unmounted file system stays active while a file is open, and flushes
+     * its data when that file is closed.
+     */
     public boolean isAnyHeld(List<String> devices) throws IOException {
         for (String device : devices) {
             if (BlockDevices.isHeld(whole(device))) {

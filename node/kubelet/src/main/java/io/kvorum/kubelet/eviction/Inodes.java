@@ -16,7 +16,10 @@ final class Inodes {
 
     private Inodes() {}
 
-    /** In the order of the directories. The level is unknown for file systems without a fixed number of inodes. */
+    /**
+     * Returns the available and total inodes for each directory, in the order of the directories. The level is unknown for file systems
+     * without a fixed number of inodes.
+     */
     static List<Level> of(List<Path> directories) {
         List<String> words = new ArrayList<>(List.of("stat", "-f", "-c", "%d %c"));
         directories.forEach(directory -> words.add(directory.toString()));

@@ -89,7 +89,10 @@ public final class NodePressureEviction {
         worst.ifPresent(shortage -> evictOne(shortage, now));
     }
 
-    /** PID pressure causes no eviction, because the runtime does not report processes by pod. */
+    /**
+     * Returns the most urgent shortage that causes an eviction, if any. PID pressure causes no eviction, because the runtime does not
+     * report processes by pod.
+     */
     private Optional<Shortage> worst() {
         return parts.pressure().get().due().stream()
                 .filter(shortage -> shortage.signal() != EvictionSignal.PIDS)
@@ -150,7 +153,7 @@ public final class NodePressureEviction {
         return !signal.isInBytes() || signal == EvictionSignal.MEMORY || usage.used() >= WORTHWHILE_BYTES;
     }
 
-    /** Zero for a hard threshold. */
+    /** Returns the grace period for evicting the pod, which is zero for a hard threshold. */
     private Duration grace(Shortage shortage, Pod pod) {
         if (shortage.threshold().grace().isEmpty()) {
             return Duration.ZERO;

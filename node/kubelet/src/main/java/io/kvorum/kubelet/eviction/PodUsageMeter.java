@@ -68,7 +68,10 @@ public final class PodUsageMeter implements NodePressureEviction.Usage {
                         + sum(paths.podLogs().resolve(pod.fullName()), count);
     }
 
-    /** Stays on the directory's file system, so that tmpfs is not counted. Files deleted meanwhile are skipped. */
+    /**
+     * Sums {@code count} over the files in a directory tree. Stays on the directory's file system, so that tmpfs is not counted. Skips
+     * files that are deleted during the walk.
+     */
     private static long sum(Path directory, ToLongFunction<BasicFileAttributes> count) {
         if (!Files.isDirectory(directory)) {
             return 0;

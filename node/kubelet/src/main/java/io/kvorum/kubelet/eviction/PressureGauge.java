@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** Measures the node's resource pressure. Thread-safe, and cheap enough to call every second. */
 public final class PressureGauge {
-    /** Counting inodes starts a process, and they run out slowly. */
+    /** The interval between inode counts. Each count starts a process, and inodes run out slowly. */
     private static final Duration INODE_LOOK = Duration.ofMinutes(1);
 
     private final NodePaths paths;
@@ -37,7 +37,7 @@ public final class PressureGauge {
         Map<EvictionSignal, Level> levels = new EnumMap<>(EvictionSignal.class);
         levels.put(EvictionSignal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
         levels.put(EvictionSignal.PIDS, new Level(machine.largestPid() - machine.processes(), machine.largestPid()));
-        // The data directory may be on a separate disk, and etcd fails when that is full.
+        // The data directory may be on a separate disk, and etcd fails when that disk is full.
         levels.put(EvictionSignal.NODE_DISK, disk(paths.kubelet()).scarcer(disk(paths.agent())));
         levels.put(EvictionSignal.IMAGE_DISK, disk(paths.containerdRoot()));
         if (!now.isBefore(inodesRead.plus(INODE_LOOK))) {

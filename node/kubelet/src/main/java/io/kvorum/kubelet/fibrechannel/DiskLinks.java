@@ -57,7 +57,7 @@ final class DiskLinks {
         return List.copyOf(devices);
     }
 
-    /** Also empty if the disk has just been removed. */
+    /** Returns the device that a udev link points to; empty if there is none or the disk has just been removed. */
     private static Optional<String> device(Path link) throws IOException {
         try {
             return Optional.of(link.toRealPath().getFileName().toString());

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param names at least one of {@link FibreChannelNames}; each identifies the disk
  */
 public record FibreChannelDisk(List<String> names, FileSystem fileSystem) {
-    /** udev's link names. Above 255, its LUN format depends on the storage's addressing method. */
+    /** Matches udev's link names. For a LUN above 255, the LUN format in the name depends on the storage's addressing method. */
     private static final Pattern NAME =
             Pattern.compile("fc-0x[0-9a-f]{16}-lun-(?:\\d{1,2}|1\\d\\d|2[0-4]\\d|25[0-5])|scsi-[A-Za-z0-9#+.:=@_-]+");
 

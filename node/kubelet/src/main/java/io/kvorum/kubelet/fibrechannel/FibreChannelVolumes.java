@@ -52,7 +52,8 @@ public final class FibreChannelVolumes {
         Files.createDirectories(place);
         inUse.add(podUid, disk);
         if (!mounts.isMounted(place)) {
-            // The lock includes the search, because the path in use is visible only once it is mounted.
+            // The search for the disk runs under the lock, because the path in use can be detected only after that
+            // path is mounted.
             turns.take(disk.names().getFirst(), () -> {
                 Path device = find(disk);
                 turns.take(device.toString(), () -> disks.mount(device, disk.fileSystem(), place, mounts));

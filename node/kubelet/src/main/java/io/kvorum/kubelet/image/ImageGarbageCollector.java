@@ -39,7 +39,7 @@ public final class ImageGarbageCollector {
         this.clock = clock;
     }
 
-    /** Call frequently; it checks the disk every five minutes. */
+    /** Runs garbage collection if it is due. Call this method frequently; it checks the disk only every five minutes. */
     public void step() {
         Instant now = clock.instant();
         if (now.isBefore(looked.plus(LOOK))) {
@@ -59,7 +59,7 @@ public final class ImageGarbageCollector {
         }
     }
 
-    /** For a node under disk pressure. */
+    /** Removes all unused images, for a node under disk pressure. */
     public void removeAllUnused() {
         remove(unused(clock.instant()), () -> true);
     }

@@ -50,7 +50,7 @@ public final class ImagePulls {
     private final Duration deadline;
     private final InstantSource clock;
     private final Semaphore turns = new Semaphore(2);
-    /** At most one per container on this node; removed when its result is read or with the pod. */
+    /** The image pulls, at most one per container on this node. An entry is removed when its result is read or its pod is removed. */
     private final Map<Request, Pull> pulls = new ConcurrentHashMap<>();
 
     /** The node's own registry credentials, independent of pods. */
@@ -93,7 +93,10 @@ public final class ImagePulls {
         this.clock = clock;
     }
 
-    /** Never blocks on a registry; {@code whenDone} is called from the pull's thread. */
+    /**
+     * Requests a container's image and starts a pull if necessary. Never blocks on a registry; {@code whenDone} is notified of the end
+     * of the pull on the pull's thread.
+     */
     public ImagePullResult require(Pod pod, Container container, PullListener whenDone) {
         String image = container.getImage();
         Request request = new Request(pod.getMetadata().getUid(), container.getName(), image);
@@ -173,7 +176,8 @@ public final class ImagePulls {
             turns.acquire();
             turn = true;
             Instant pullStart = clock.instant();
-            // Even with the policy Always, because the registry has K3s's own image under this name.
+            // Use the bundled image even with the pull policy Always, because the registry has K3s's own image under
+            // this name.
             if (spare.bring(image)) {
                 return new Pull.Done("Image \"%s\" was imported from the images bundled with Kvorum".formatted(image));
             }
@@ -192,7 +196,8 @@ public final class ImagePulls {
                         "The registry of image \"%s\" is unavailable; using the image imported on this node"
                                 .formatted(image));
             }
-            // Only as a fallback: a user who removed the image may want the registry's version.
+            // Import from the archives only as a fallback: a user who removed the image may want the registry's
+            // version.
             if (present.isEmpty() && spare.bringBack(image)) {
                 return new Pull.Done(
                         "Image \"%s\" could not be pulled and was imported again from this node's image archives"
@@ -242,7 +247,10 @@ public final class ImagePulls {
         }
     }
 
-    /** The first attempt has no credentials, so that the runtime uses those of its own configuration. */
+    /**
+     * Returns the credentials to try for a pod that has none of its own. The first attempt has no credentials, so that the runtime uses
+     * those of its own configuration.
+     */
     private List<Optional<AuthConfig>> nodeAttempts(String image) {
         return Stream.concat(
                         Stream.of(Optional.<AuthConfig>empty()),

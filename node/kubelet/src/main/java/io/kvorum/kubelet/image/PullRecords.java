@@ -39,7 +39,11 @@ final class PullRecords {
         this.imageIds = imageIds;
     }
 
-    /** @param credentials of the pod; only read when its namespace has not pulled the image */
+    /**
+     * Returns true if a pod of this namespace may use the image.
+     *
+     * @param credentials the pod's credentials; read only if the namespace has not pulled the image
+     */
     boolean allows(String imageId, String namespace, Supplier<List<AuthConfig>> credentials) {
         return grants(imageId)
                 .map(lines -> lines.contains(namespaceLine(namespace))
@@ -54,7 +58,10 @@ final class PullRecords {
         return read(record(imageId)).or(() -> grantsOfRunningPulls(imageId));
     }
 
-    /** The runtime has an image before its pull returns and the record is written. */
+    /**
+     * Returns the record lines for the namespaces that are currently pulling this image. The runtime already has an image before the
+     * pull returns and the record is written.
+     */
     private Optional<List<String>> grantsOfRunningPulls(String imageId) {
         List<String> lines = running.stream()
                 .filter(pull -> imageIds.apply(pull.image()).equals(Optional.of(imageId)))
@@ -63,7 +70,10 @@ final class PullRecords {
         return lines.isEmpty() ? Optional.empty() : Optional.of(lines);
     }
 
-    /** Called before a new image is pulled with credentials, so that a crash does not leave it without a record. */
+    /**
+     * Records a pending pull. Call it before a new image is pulled with credentials, so that a crash does not leave the image without a
+     * record.
+     */
     synchronized void begin(String image, String namespace) {
         recover();
         write(pending(image, namespace), List.of(image, namespace));
@@ -75,7 +85,12 @@ final class PullRecords {
         delete(pending(image, namespace));
     }
 
-    /** @param wasPresent whether this image ID was on the node before the pull; it stays available to all if it was */
+    /**
+     * Records that a namespace pulled the image with these credentials.
+     *
+     * @param wasPresent whether this image ID was on the node before the pull; if so, an image without a record stays available to all
+     *     pods
+     */
     synchronized void pulledWith(AuthConfig credentials, String imageId, String namespace, boolean wasPresent) {
         if (!wasPresent || Files.exists(record(imageId))) {
             grant(imageId, List.of(namespaceLine(namespace), credentialLine(credentials)));
@@ -86,7 +101,7 @@ final class PullRecords {
         }
     }
 
-    /** The registry gave the image without a pod's credentials. */
+    /** Makes the image available to all pods, because the registry served it without a pod's credentials. */
     synchronized void pulledByNode(String imageId) {
         delete(record(imageId));
     }

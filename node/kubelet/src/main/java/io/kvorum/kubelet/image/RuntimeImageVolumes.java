@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** {@link ImageVolumes} backed by the container runtime. */
 public final class RuntimeImageVolumes implements ImageVolumes {
-    /** The key prefix of our views, which identifies them after a restart. */
+    /** The key prefix of the read-only containerd snapshots of image volumes, which identifies them after a restart. */
     public static final String KEY = "kvorum-volume-";
 
     private static final String REASON = "FailedMount";

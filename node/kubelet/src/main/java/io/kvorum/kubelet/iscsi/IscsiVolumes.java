@@ -87,7 +87,7 @@ public final class IscsiVolumes {
         Path record = recordOf(disk.iqn());
         boolean isOurs = Files.exists(record);
         Files.createDirectories(records);
-        // Written first, or the session would leak if the kubelet stopped right after the login.
+        // Write the record before the login, or the session would leak if the kubelet stopped right after the login.
         AtomicFile.write(record, disk.iqn(), "rw-------");
         Optional<IscsiFailed> failure = Optional.empty();
         boolean isIn = false;

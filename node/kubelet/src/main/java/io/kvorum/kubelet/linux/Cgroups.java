@@ -86,7 +86,10 @@ public final class Cgroups {
         }
     }
 
-    /** One at a time: the kernel rejects the whole write if it names a controller that cannot be enabled. */
+    /**
+     * Enables controllers for the children of a cgroup, one at a time: the kernel rejects a whole write if it names a controller that
+     * cannot be enabled.
+     */
     private static void enableControllers(Path parent) {
         Path control = parent.resolve("cgroup.subtree_control");
         List<String> wanted = new ArrayList<>(CONTROLLERS);
@@ -122,7 +125,7 @@ public final class Cgroups {
         }
     }
 
-    /** Pods never swap, which is upstream's default. */
+    /** Returns the value of each cgroup v2 file. Disables swap for pods, which is upstream's default. */
     private static SortedMap<String, String> v2Files(CgroupValues values) {
         SortedMap<String, String> files = new TreeMap<>();
         files.put("cpu.weight", Long.toString(values.cpuWeight()));
@@ -146,7 +149,10 @@ public final class Cgroups {
         return files;
     }
 
-    /** With the limit on reservations, mmap fails; with the other one alone, the process gets SIGBUS later. */
+    /**
+     * Adds the huge page limits for both usage and reservations. With the reservation limit, an mmap that exceeds the limit fails; with
+     * the usage limit alone, the process gets SIGBUS later.
+     */
     private static void putHugePages(SortedMap<String, String> files, CgroupValues values, String suffix) {
         values.hugePageLimitBytes().forEach((size, bytes) -> {
             files.put("hugetlb.%s.%s".formatted(size, suffix), bytes.toString());
@@ -178,7 +184,10 @@ public final class Cgroups {
         return words(file(path, "pids.max")).equals(List.of(Long.toString(limit)));
     }
 
-    /** The name of a file starts with its controller, which on cgroup v1 names the hierarchy. */
+    /**
+     * Returns the path of a cgroup's file. The file name starts with the name of its controller, which on cgroup v1 is also the name of
+     * the hierarchy.
+     */
     private Path file(String path, String name) {
         Path hierarchy = unified ? root : root.resolve(name.substring(0, name.indexOf('.')));
         return hierarchy.resolve(path.substring(1)).resolve(name);
@@ -197,7 +206,7 @@ public final class Cgroups {
                     for (Path each : directories) {
                         Files.deleteIfExists(each);
                     }
-                } catch (IOException | UncheckedIOException busy) { // Some are removed concurrently.
+                } catch (IOException | UncheckedIOException busy) { // Some cgroups are removed concurrently.
                     LOG.atDebug().addKeyValue("cgroup", folder).log("failed to remove a cgroup, will retry");
                 }
             }
@@ -225,7 +234,8 @@ public final class Cgroups {
         if (unified) {
             return List.of(root);
         }
-        // All of them, because runc creates a pod's cgroup in each. Links such as cpu name a hierarchy a second time.
+        // Use all hierarchies, because runc creates a pod's cgroup in each. Symbolic links such as cpu are only second
+        // names of a hierarchy.
         return children(root)
                 .map(root::resolve)
                 .filter(hierarchy -> !Files.isSymbolicLink(hierarchy))
@@ -233,7 +243,10 @@ public final class Cgroups {
                 .toList();
     }
 
-    /** systemd leaves an empty directory where it could not mount a hierarchy. */
+    /**
+     * Returns true if a cgroup hierarchy is mounted in this directory. systemd leaves an empty directory where it could not mount a
+     * hierarchy.
+     */
     private static boolean isMounted(Path hierarchy) {
         return Files.exists(hierarchy.resolve("cgroup.procs"));
     }

@@ -172,7 +172,7 @@ public final class HostInfo {
         }
     }
 
-    /** Uses a single read, because some kernel files return data only to the first one. */
+    /** Reads a file with a single read call, because some kernel files return data only to the first read. */
     private static Optional<String> read(String file) {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             byte[] buffer = new byte[4096];

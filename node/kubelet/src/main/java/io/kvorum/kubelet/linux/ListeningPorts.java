@@ -56,8 +56,8 @@ public final class ListeningPorts {
     }
 
     /**
-     * Returns the IPv4 sockets that are bound to one address other than those given, such as {@code TCP/127.0.0.1:53}. ServiceLB leaves
-     * these to their programs.
+     * Returns the IPv4 sockets that are bound to a specific address other than the given addresses, such as {@code TCP/127.0.0.1:53}.
+     * ServiceLB does not intercept traffic to these sockets.
      */
     public static String onOtherAddresses(Path procNet, List<String> addresses) {
         SortedSet<String> found = new TreeSet<>();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /** The OOM score of this process. Stateless. */
 public final class OomScore {
-    /** The kubelet's value upstream, below that of every pod. */
+    /** The OOM score adjustment of upstream's kubelet, which is lower than that of every pod. */
     private static final String PROTECTED = "-999";
 
     private OomScore() {}

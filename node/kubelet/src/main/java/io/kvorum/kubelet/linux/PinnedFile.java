@@ -22,7 +22,7 @@ public final class PinnedFile implements AutoCloseable {
         this.mode = (int) Files.getAttribute(path(), "unix:mode");
     }
 
-    /** Follows symbolic links, so use it only for paths that only this process and the administrator can write. */
+    /** Opens a path and follows symbolic links, so use it only for paths that only this process and the administrator can write. */
     public static PinnedFile of(Path trusted) throws IOException {
         return new PinnedFile(FileDescriptors.open(trusted, FileDescriptors.O_PATH));
     }
@@ -33,7 +33,7 @@ public final class PinnedFile implements AutoCloseable {
                 FileDescriptors.open(path().resolve(name), FileDescriptors.O_PATH | FileDescriptors.O_NOFOLLOW));
     }
 
-    /** Valid for file operations, {@code mount} and child names while this is open. */
+    /** Returns a path that is valid for file operations, {@code mount} and resolving child names while this file is open. */
     public Path path() {
         return Path.of("/proc/self/fd", Integer.toString(descriptor));
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
  * system blocks only its own callers.
  */
 public final class ProjectQuota {
-    /** Above the project IDs that administrators assign in {@code /etc/projects}. */
+    /** The first project ID to use. It is above the IDs that administrators assign in {@code /etc/projects}. */
     private static final int FIRST = 1 << 24;
 
     private static final int MAX_TRIES = 10_000;
@@ -109,7 +109,7 @@ public final class ProjectQuota {
         }
     }
 
-    /** Synchronized so that two directories never get the same project ID. */
+    /** Sets the quota of an open directory. Synchronized so that two directories never get the same project ID. */
     private static synchronized boolean limit(Opened opened, Path directory, long bytes) throws IOException {
         Optional<Integer> known = opened.ownProject();
         if (known.isEmpty() && (opened.project() != 0 || !Directories.isEmpty(directory))) {
@@ -178,7 +178,7 @@ public final class ProjectQuota {
             return attributes;
         }
 
-        /** New files in the directory inherit the project. */
+        /** Assigns the directory to the project. New files in the directory inherit the project. */
         void join(int project) throws IOException {
             MemorySegment attributes = attributes();
             PROJECT.set(attributes, 0L, project);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Manages transient slices over D-Bus, with systemd's busctl. systemd overwrites the cgroup values of a slice at each
- * daemon-reload, so it has to know them. Thread-safe.
+ * Manages transient slices over D-Bus, with systemd's busctl. systemd overwrites the cgroup values of a slice at each daemon-reload, so
+ * the values must be set through systemd. Thread-safe.
  */
 public final class SystemdSlices {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
@@ -107,7 +107,10 @@ public final class SystemdSlices {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** With NOTIFY_SOCKET, busctl would report its exit status to systemd as if it were the service. */
+    /**
+     * Builds a busctl call that runs without NOTIFY_SOCKET. With that variable, busctl would report its exit status to systemd as if
+     * busctl were the service.
+     */
     private static Command call(String method, List<String> arguments) {
         List<String> words = new ArrayList<>(List.of("env", "-u", "NOTIFY_SOCKET", "busctl", "--quiet", "call"));
         words.addAll(List.of(

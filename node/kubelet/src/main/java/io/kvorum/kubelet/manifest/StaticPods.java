@@ -36,7 +36,7 @@ public final class StaticPods implements PodStatusSink {
     private final ObjectApi api;
     private final PodStatusSink sink;
     private final InstantSource clock;
-    /** By UID. A pod is replaced as a whole when its status changes. */
+    /** The static pods by UID. A pod is replaced as a whole when its status changes. */
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
     private volatile Runner runner = new Runner(pod -> {}, pod -> {});

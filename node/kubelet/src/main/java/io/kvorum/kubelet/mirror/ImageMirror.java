@@ -96,7 +96,7 @@ public final class ImageMirror implements AutoCloseable {
         }
     }
 
-    /** Excludes nodes that are down, because each layer of an image would wait for them. */
+    /** Returns the other nodes that can serve images. Excludes nodes that are down, because the pull of each layer would wait for them. */
     static List<String> others(List<Node> nodes, String own) {
         return nodes.stream()
                 .filter(node -> NodeState.isReady(node) && node.getStatus().getAddresses() != null)
@@ -108,7 +108,7 @@ public final class ImageMirror implements AutoCloseable {
                 .toList();
     }
 
-    /** containerd reads these files at each pull. */
+    /** Writes containerd's registry configuration files, which containerd reads at each pull. */
     private static void tellContainerd(NodeIdentity self, NodePaths paths, RegistryHosts registries) {
         Path authorities = paths.agent().resolve("etc/containerd/mirror-ca.crt");
         try {

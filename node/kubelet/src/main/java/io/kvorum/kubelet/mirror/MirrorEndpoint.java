@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A read-only OCI registry. Other nodes get this node's content. The local containerd gets the content of other nodes, so that a tag
- * never resolves to the local image that containerd is checking for updates.
+ * A read-only OCI registry. It serves this node's images to other nodes. To the local containerd it serves only the images of other
+ * nodes, so that a tag never resolves to the local image that containerd is checking for updates.
  */
 final class MirrorEndpoint implements Endpoint {
     /** Marks a request from another node, which is not forwarded. */
@@ -31,7 +31,7 @@ final class MirrorEndpoint implements Endpoint {
     private static final String NODES = "system:nodes";
     /** This tag changes often, so only the registry can resolve it. */
     private static final String LATEST = "latest";
-    /** The read timeout for another node. containerd then continues from a different one. */
+    /** The read timeout for a response from another node. After a timeout, containerd continues the pull from a different node. */
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(10);
 
     private final Predicate<String> isShared;

@@ -15,7 +15,7 @@ final class ReadTimeoutStream extends InputStream {
     private final InputStream body;
     private final Duration timeout;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** Odd while a read is blocked, so that a reader that is busy with a slow disk does not time out. */
+    /** A counter that is odd while a read is blocked. Only a blocked read times out, not a reader that is busy with a slow disk. */
     private final AtomicLong steps = new AtomicLong();
 
     /** @param timeout a read fails after one to two times this duration */

@@ -11,7 +11,10 @@ import java.util.SortedMap;
  */
 final class AnnotationRateLimiter {
     private static final Duration PAUSE = Duration.ofSeconds(30);
-    /** Listing all sockets takes milliseconds, which is too slow for every health check. */
+    /**
+     * The interval at which the annotations are computed. Listing all sockets takes milliseconds, which is too slow to do at every
+     * health check.
+     */
     private static final Duration LOOK = Duration.ofSeconds(10);
 
     private SortedMap<String, String> known = Collections.emptySortedMap();
@@ -23,7 +26,7 @@ final class AnnotationRateLimiter {
         known = annotations;
     }
 
-    /** Returns true if the annotations should be computed again, which the caller must then do. */
+    /** Returns true if the annotations are due to be computed again. The caller must then compute them. */
     boolean isLookDue(Instant now) {
         boolean isRecent =
                 !now.isBefore(lookedAt) && now.isBefore(lookedAt.plus(LOOK)); // the clock may have been set back

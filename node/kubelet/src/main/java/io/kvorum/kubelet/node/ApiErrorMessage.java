@@ -6,7 +6,10 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 final class ApiErrorMessage {
     private ApiErrorMessage() {}
 
-    /** Uses only the server's message if there is one, because the client's exception repeats it with the request and the object. */
+    /**
+     * Formats a failure. If the API server sent a message, uses only that message, because the client's exception repeats it together
+     * with the request and the object.
+     */
     static String of(Throwable failure) {
         if (failure instanceof KubernetesClientException rejected
                 && rejected.getStatus() != null

@@ -132,7 +132,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         return node;
     }
 
-    /** The provider ID is immutable, and another component may have set it. */
+    /** Sets the Node's provider ID unless it has one. The provider ID is immutable, and another component may have set it. */
     private void identify(Node node) {
         boolean isKnown = Optional.ofNullable(node.getSpec())
                 .map(NodeSpec::getProviderID)
@@ -145,7 +145,10 @@ public final class NodeStatusReporter implements AutoCloseable {
         }
     }
 
-    /** The status comes first: a webhook that rejects Node updates must not keep this node from becoming Ready. */
+    /**
+     * Updates the Node's status and then its annotations. The status comes first, because a webhook that rejects Node updates must not
+     * keep this node from becoming Ready.
+     */
     private void refresh() {
         report();
         annotate();
@@ -238,7 +241,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         }
     }
 
-    /** Makes the lease be deleted with its Node. */
+    /** Returns the owner reference that causes the lease to be deleted with its Node. */
     private OwnerReference owner() {
         return new OwnerReferenceBuilder()
                 .withApiVersion("v1")
@@ -258,7 +261,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         statusWanted.release();
     }
 
-    /** True when closed. */
+    /** Waits until the next status check is due. Returns true if this reporter was closed. */
     private boolean awaitNextLook() {
         try {
             var _ = statusWanted.tryAcquire((isTroubled ? TROUBLED_LOOK : LOOK).toMillis(), TimeUnit.MILLISECONDS);

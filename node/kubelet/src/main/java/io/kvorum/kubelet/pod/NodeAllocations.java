@@ -15,7 +15,10 @@ final class NodeAllocations {
     private final Map<String, Long> allocatable = new TreeMap<>();
     private final Map<String, PodDemand> byPod = new HashMap<>();
 
-    /** In order of arrival, each with a callback that wakes its worker. Their demand does not count yet. */
+    /**
+     * The pods that wait for admission, in order of arrival, each with a callback that wakes its worker. Their resources and host ports
+     * do not count as allocated yet.
+     */
     private final SequencedMap<String, Runnable> waiting = new LinkedHashMap<>();
 
     private boolean complete;
@@ -40,7 +43,7 @@ final class NodeAllocations {
         complete = true;
     }
 
-    /** Pods are admitted one at a time, so that the earlier of two conflicting pods runs. */
+    /** Adds a pod to the admission queue. Pods are admitted one at a time, so that the earlier of two conflicting pods runs. */
     synchronized void enqueue(String podUid, Runnable wake) {
         waiting.put(podUid, wake);
     }
@@ -49,7 +52,7 @@ final class NodeAllocations {
         return complete && !waiting.isEmpty() && waiting.firstEntry().getKey().equals(podUid);
     }
 
-    /** From now on the pod's demand counts, unless it is released. */
+    /** Removes a pod from the admission queue. From now on its resources and host ports count as allocated, unless they are released. */
     synchronized void dequeue(String podUid) {
         if (waiting.remove(podUid) != null && !waiting.isEmpty()) {
             waiting.firstEntry().getValue().run();
@@ -67,7 +70,7 @@ final class NodeAllocations {
                 .toList());
     }
 
-    /** Allocates this demand instead of the pod's former one, or returns why that is not possible. */
+    /** Replaces the pod's allocation with {@code wanted}, or returns the reason why that is not possible. */
     synchronized Optional<ResizeState.Pending> resize(String podUid, PodDemand wanted) {
         PodDemand current = byPod.getOrDefault(podUid, wanted);
         Optional<ResizeState.Pending> pending = allocatable.entrySet().stream()

@@ -13,7 +13,7 @@ record OrphanedPods(DraManager devices, PodVolumes volumes, PodCgroups cgroups) 
      * @throws IOException if something cannot be removed yet; the pod's directory then stays too
      */
     void remove(String podUid) throws IOException {
-        devices.release(podUid); // Only the pod's directory records what the drivers hold for it.
+        devices.release(podUid); // Only the pod's directory records which volumes the drivers still hold for the pod.
         volumes.tearDown(podUid);
         cgroups.remove(podUid);
     }

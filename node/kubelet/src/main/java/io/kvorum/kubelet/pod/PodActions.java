@@ -140,7 +140,7 @@ final class PodActions {
         environment.volumes().refresh(fields(pod, addresses), failure -> warn(pod, failure));
     }
 
-    /** Records an event for the failure and for each one that it suppresses. */
+    /** Records an event for the failure and for each of its suppressed exceptions. */
     void warn(Pod pod, SetupFailed failure) {
         environment.events().warning(pod, Optional.empty(), failure.reason(), failure.message());
         for (Throwable further : failure.getSuppressed()) {
@@ -191,7 +191,7 @@ final class PodActions {
         return id;
     }
 
-    /** A pod that started earlier would briefly be unprotected. */
+    /** Waits until the pod's network policies are enforced. If its containers started before that, they would briefly be unprotected. */
     private void awaitPolicies(Pod pod, List<String> addresses) {
         try {
             environment.policies().ifPresent(policies -> addresses.forEach(each -> policies.awaitInForce(pod, each)));

@@ -83,7 +83,10 @@ final class PodAdmitter {
         }
     }
 
-    /** The cached Node may be older than the one that the scheduler saw, so only a fresh one can reject a pod. */
+    /**
+     * Returns the reason to reject a pod that does not fit this node, if any. The cached Node may be older than the one that the
+     * scheduler saw, so a rejection is based only on a freshly read Node.
+     */
     private Optional<Rejection> misfit(Pod pod) {
         PodDemand used = allocations.usedByOthers(uid);
         Function<Node, Optional<Rejection>> check = own -> new NodeFit(pod, own, used).rejection();

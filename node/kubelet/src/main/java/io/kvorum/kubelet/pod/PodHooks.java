@@ -30,7 +30,10 @@ final class PodHooks {
     private final Checks checks;
     private final ContainerRecordUpdater news;
 
-    /** By container ID, so that a hook runs once even if its container is stopped again with a shorter grace period. */
+    /**
+     * The threads of the preStop hooks by container ID, so that a hook runs once even if its container is stopped again with a shorter
+     * grace period.
+     */
     private final Map<String, Thread> preStopHooks = new HashMap<>();
 
     PodHooks(PodWorkerContext environment, Checks checks, ContainerRecordUpdater news) {
@@ -67,7 +70,10 @@ final class PodHooks {
         return Optional.ofNullable(subject.container().getLifecycle()).map(which);
     }
 
-    /** A hook's output may contain secrets, so it goes to the kubelet's log and not into an event. */
+    /**
+     * Runs a hook and returns true if it succeeds. The hook's output may contain secrets, so the output goes to the kubelet's log and
+     * not into an event.
+     */
     private boolean succeeds(Pod pod, LifecycleHandler hook, Checks.Subject subject, Optional<Duration> limit) {
         String name = subject.container().getName();
         try {

@@ -25,8 +25,8 @@ final class PodImages {
     private final Map<String, String> images = new HashMap<>();
 
     /**
-     * @param note changes a container's note from the pod's thread
-     * @param sender changes it from another thread
+     * @param note updates a container's record from the pod worker's thread
+     * @param sender updates a container's record from another thread
      */
     PodImages(PodWorkerContext environment, ContainerRecordUpdater note, ContainerRecordUpdater sender) {
         this.environment = environment;
@@ -44,7 +44,7 @@ final class PodImages {
         }
     }
 
-    /** Starts a pull if the image is missing. */
+    /** Returns true if the container's image is ready to use. Starts a pull if the image is missing. */
     boolean isReady(Pod pod, Container container) {
         String name = container.getName();
         return switch (environment.images().require(pod, container, listener(pod, name))) {

@@ -45,7 +45,10 @@ final class PodProbes {
         Optional.ofNullable(byContainerId.remove(containerId)).ifPresent(ContainerProbes::close);
     }
 
-    /** A terminating pod is not restarted, but Services still need to know whether it serves. */
+    /**
+     * Stops all probes except the readiness probes. A terminating pod is not restarted, but Services still need to know whether it
+     * serves traffic.
+     */
     void keepOnlyReadiness() {
         byContainerId.values().forEach(ContainerProbes::keepOnlyReadiness);
     }

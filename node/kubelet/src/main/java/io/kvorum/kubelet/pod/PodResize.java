@@ -41,7 +41,7 @@ final class PodResize {
         return new ResizeState(pending, actuated, failure);
     }
 
-    /** The pod with its allocated resources, which become the desired ones as soon as they fit. */
+    /** Returns the pod with its allocated resources. The desired resources are allocated as soon as they fit on the node. */
     Pod allocate(Pod desired) {
         if (PodPhase.isOverInApi(desired)) {
             release();

@@ -35,7 +35,10 @@ final class PodShutdown {
         this.stopper = stopper;
     }
 
-    /** A phase waits only for its containers: removing a pod's network can take longer than stopping it. */
+    /**
+     * Stops the pods phase by phase. Each phase waits only for its containers, because removing a pod's network can take longer than
+     * stopping its containers.
+     */
     void run(List<Pod> pods) throws InterruptedException {
         for (ShutdownOrder.Period period : order.of(pods)) {
             long timeLeft = period.time().toNanos();

@@ -69,7 +69,7 @@ final class PodWorker {
     private final PodImages images;
     private final BackoffEvents backoffs;
     private final PodTimer timer;
-    /** When it is full, senders block for at most 5 s; the periodic relist repairs dropped updates. */
+    /** The queued updates. When the queue is full, senders block for at most 5 s; the periodic relist repairs dropped updates. */
     private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
 
     private final Map<String, ContainerRecord> notes = new HashMap<>();
@@ -84,7 +84,7 @@ final class PodWorker {
     private boolean concluded;
     private boolean volumesLetGo;
 
-    /** Set once the pod has terminated. It outlives the containers, which a deletion removes. */
+    /** The pod's final status, set once the pod has terminated. It stays available after a deletion has removed the containers. */
     private Optional<PodStatus> finalStatus = Optional.empty();
 
     PodWorker(
@@ -118,13 +118,14 @@ final class PodWorker {
             areVolumesOld = true;
         }
         if (PodPhase.isOverInApi(pod)) {
-            resize.release(); // Immediately, because the next event may be the pod that the scheduler put in its place.
+            resize.release(); // Release immediately, because the next event may be for a pod that the scheduler
+            // assigned to the freed resources.
         }
         desired = pod;
         poke();
     }
 
-    /** Returns false if the pod is already terminating. */
+    /** Evicts the pod. Returns false if the pod is already terminating. */
     boolean evict(Duration grace, String message) {
         boolean isNews =
                 intent.evict(desired, grace, new PodStatusGenerator.Ending(PodStatusGenerator.Ending.EVICTED, message));
@@ -287,7 +288,7 @@ final class PodWorker {
                 .forEach(container -> environment.cgroups().restoreOomGroup(situation.pod(), container.id()));
     }
 
-    /** A terminated pod keeps only its logs. */
+    /** Releases the volumes and devices of a terminated pod, which keeps only its logs. */
     private void letGoOfVolumes(PodPlan.Situation situation) {
         boolean isOver =
                 PodPhase.isOverInApi(situation.pod()) && situation.observed().isStopped();
@@ -551,7 +552,10 @@ final class PodWorker {
         hooks.stop(pod, stop, subject);
     }
 
-    /** Sidecars get their signal last, but their preStop hooks start with those of the main containers. */
+    /**
+     * Starts the preStop hooks of running sidecars. Sidecars get their stop signal last, but their hooks start together with those of
+     * the main containers.
+     */
     private void beginSidecarHooks(PodPlan.Situation situation, Duration grace) {
         Pod pod = situation.pod();
         pod.getSpec().getInitContainers().stream()
@@ -564,12 +568,12 @@ final class PodWorker {
                                 pod, subject(pod, sidecar, running.id(), situation.observed()), grace)));
     }
 
-    /** Used only by the pod worker's thread. */
+    /** Applies a change to a container's record. Used only by the pod worker's thread. */
     private void note(String container, UnaryOperator<ContainerRecord> change) {
         notes.put(container, change.apply(notes.getOrDefault(container, ContainerRecord.EMPTY)));
     }
 
-    /** Called from other threads; the worker's thread applies the change. */
+    /** Queues a change to a container's record. Called from other threads; the worker's thread applies the change. */
     private void send(String container, UnaryOperator<ContainerRecord> change) {
         try {
             if (!inbox.offer(new News(container, change), 5, TimeUnit.SECONDS)) {

@@ -107,7 +107,10 @@ public final class PodWorkers implements AutoCloseable {
         publisher.flush(LAST_STATUS_LIMIT);
     }
 
-    /** Covers pods that the kubelet does not know yet. systemd would wait 90 s for any shim that is left. */
+    /**
+     * Stops all sandboxes that are still ready, including those of pods that the kubelet does not know yet. systemd would wait 90 s for
+     * any shim that is left.
+     */
     private void stopRemainingSandboxes() {
         try {
             environment.cri().listPodSandboxes(Map.of()).stream()
@@ -153,8 +156,8 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     /**
-     * Files outside the pod's directory may be on a file server. The kernel blocks callers while that is unresponsive, and virtual
-     * threads would block the few carrier threads and stall the whole process.
+     * Selects a platform thread for a pod whose volumes may be on a file server, and a virtual thread otherwise. The kernel blocks
+     * callers while a file server is unresponsive, and virtual threads would block the few carrier threads and stall the whole process.
      */
     static Thread.Builder threadFor(Pod pod) {
         boolean needsMore = pod.getSpec().getVolumes().stream()
@@ -191,7 +194,10 @@ public final class PodWorkers implements AutoCloseable {
         }
     }
 
-    /** containerd sends an exit event before its CRI plugin has recorded the exit. */
+    /**
+     * Wakes the pod worker now and several more times, because containerd sends an exit event before its CRI plugin has recorded the
+     * exit.
+     */
     private static void pokeRepeatedly(PodWorker life) {
         life.poke();
         Thread.ofVirtual().name("runtime-echo").start(() -> {

@@ -17,7 +17,10 @@ record ShutdownOrder(ShutdownSettings settings) {
     /** The phases that share one grace period, in order. The pods of a phase stop at the same time. */
     record Period(Duration time, List<List<Pod>> phases) {}
 
-    /** Configured periods have one phase each, as upstream. The default ones have a phase for each priority. */
+    /**
+     * Groups the pods into shutdown periods and phases. As in upstream, each configured period has one phase. The default periods have
+     * one phase for each priority.
+     */
     List<Period> of(List<Pod> pods) {
         NavigableMap<Integer, Duration> times = new TreeMap<>(settings.periods());
         SortedMap<Integer, SortedMap<Integer, List<Pod>>> periods = new TreeMap<>();
@@ -36,8 +39,9 @@ record ShutdownOrder(ShutdownSettings settings) {
     }
 
     /**
-     * Upstream marks every pod as Failed, but only where graceful shutdown is configured. By default, a pod that always restarts
-     * survives a reboot, as on K3s. Other pods must fail: a container that exits with 0 on SIGTERM has not completed its work.
+     * Returns true if the shutdown marks the pod as Failed. Upstream marks every pod as Failed, but only where graceful shutdown is
+     * configured. By default, a pod that always restarts survives a reboot, as on K3s. Other pods must fail: a container that exits with
+     * 0 on SIGTERM has not completed its work.
      */
     boolean fails(Pod pod) {
         boolean isStatic = PodSource.isFile(pod);

@@ -80,7 +80,10 @@ public final class Checks {
                 : CheckOutcome.unhealthy("tcpSocket is not supported in hooks; use exec, httpGet or sleep");
     }
 
-    /** As upstream, only literal values are substituted: a variable with {@code valueFrom} expands to nothing. */
+    /**
+     * Expands variables in the command and runs it in the container. As in upstream, only literal values are substituted: a variable
+     * with {@code valueFrom} expands to an empty string.
+     */
     private CheckOutcome expandAndExec(List<String> command, Subject subject, Duration timeout) {
         Map<String, String> literals = new HashMap<>();
         subject.container()
@@ -129,7 +132,7 @@ public final class Checks {
         }
     }
 
-    /** Uses the wording of Go's net package, which users search for. */
+    /** Formats a connection error with the wording of Go's net package, because users search for that wording. */
     static String dialError(String host, int port, IOException failure) {
         String why = failure instanceof SocketTimeoutException
                 ? "i/o timeout"

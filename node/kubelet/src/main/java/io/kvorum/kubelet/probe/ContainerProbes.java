@@ -50,7 +50,7 @@ public final class ContainerProbes implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** {@code alreadyStarted} is true for a container that passed its startup probe before the kubelet restarted. */
+    /** Starts the probes. {@code alreadyStarted} is true for a container that passed its startup probe before the kubelet restarted. */
     public void begin(boolean alreadyStarted) {
         Probe startup = subject.container().getStartupProbe();
         if (startup == null || alreadyStarted) {
@@ -122,8 +122,8 @@ public final class ContainerProbes implements AutoCloseable {
         Duration delay = Duration.ofSeconds(Objects.requireNonNullElse(probe.getInitialDelaySeconds(), 0));
         ProbeThresholds thresholds = new ProbeThresholds(
                 atLeastOne(probe.getSuccessThreshold(), 1), atLeastOne(probe.getFailureThreshold(), 3));
-        // Upstream's first check comes up to a period after the start, so a failure before that must not kill the
-        // container.
+        // Upstream runs the first check up to one period after the container's start, so an earlier failure must not
+        // kill the container.
         boolean ignoresFailure = !kind.equals(READINESS) && delay.isZero();
         long dueNanos = startNanos + delay.toNanos();
         while (true) {

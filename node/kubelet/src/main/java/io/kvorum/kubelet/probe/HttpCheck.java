@@ -216,7 +216,7 @@ final class HttpCheck {
                 .findFirst();
     }
 
-    /** The probe's headers replace the defaults; an empty value omits User-Agent and Accept. */
+    /** Builds the request head. The probe's headers replace the default headers; an empty User-Agent or Accept value omits that header. */
     private RequestHead request(Target target) {
         List<HTTPHeader> own = Optional.ofNullable(get.getHttpHeaders()).orElse(List.of());
         Map<String, String> usual = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -13,7 +13,7 @@ final class ProbeThresholds {
         this.failureThreshold = failureThreshold;
     }
 
-    /** Returns true if this outcome reaches a threshold and the probe's state was a different one. */
+    /** Counts an outcome. Returns true if the outcome reaches a threshold and thereby changes the probe's state. */
     boolean changesState(CheckOutcome outcome) {
         if (outcome.result() == CheckOutcome.Result.UNKNOWN) {
             return false;

@@ -16,7 +16,7 @@ record MirrorRewrite(String prefix) {
     private static final Pattern WHOLE_NAME = Pattern.compile("\\^?\\(\\.[*+]\\)\\$?");
     private static final Pattern PREFIXED = Pattern.compile("((?:[a-z0-9][a-z0-9._-]*/)+)\\$(?:1|\\{1})");
 
-    /** Empty if the rules do anything else. */
+    /** Converts a mirror's rewrite rules; returns empty if they do anything other than add a prefix. */
     static Optional<MirrorRewrite> of(List<YamlField> rules) {
         if (rules.size() != 1 || !WHOLE_NAME.matcher(rules.getFirst().name()).matches()) {
             return Optional.empty();

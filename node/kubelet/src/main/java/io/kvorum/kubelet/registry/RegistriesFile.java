@@ -95,9 +95,9 @@ final class RegistriesFile {
     }
 
     /**
-     * The child fields whose names are valid registries. The names become directory names.
+     * Returns the child fields whose names are valid registry names. These names become directory names.
      *
-     * @param orUrls true if a mirror's URL is accepted for its host, as in K3s's documentation
+     * @param orUrls true if a mirror's URL is accepted in place of its host name, as in K3s's documentation
      */
     private List<YamlField> named(YamlField section, boolean orUrls) {
         List<YamlField> good = new ArrayList<>();
@@ -137,7 +137,10 @@ final class RegistriesFile {
         mirrors.put(mirror.name(), endpoints.stream().distinct().toList());
     }
 
-    /** Fails for an unsupported rule, because ignoring it would pull other images than the administrator intended. */
+    /**
+     * Parses a mirror's rewrite rules. Fails for an unsupported rule, because ignoring the rule would pull different images than the
+     * administrator intended.
+     */
     private Optional<MirrorRewrite> rewrite(YamlField field) {
         List<YamlField> rules = fields(field);
         Optional<MirrorRewrite> rewrite = MirrorRewrite.of(rules);

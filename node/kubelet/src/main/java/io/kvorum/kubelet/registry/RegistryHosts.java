@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class RegistryHosts {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryHosts.class);
     private static final String FIRST_LINE = "# Written at every start from registries.yaml.\n";
-    /** containerd's directory for registries without their own. */
+    /** containerd's configuration directory for registries that have no directory of their own. */
     private static final String DEFAULT = "_default";
 
     private static final String FILE = "hosts.toml";
@@ -102,7 +102,10 @@ public final class RegistryHosts {
         }
     }
 
-    /** containerd would treat an empty directory as the registry's configuration and ignore the defaults. */
+    /**
+     * Deletes the directory if it is empty. containerd would treat an empty directory as the registry's configuration and ignore the
+     * defaults.
+     */
     private static void dropIfEmpty(Path directory) throws IOException {
         try (Stream<Path> left = Files.list(directory)) {
             if (left.findAny().isPresent()) {
@@ -163,7 +166,7 @@ public final class RegistryHosts {
         return name.equals("docker.io") ? "registry-1.docker.io" : name;
     }
 
-    /** As containerd's default: plain HTTP only for localhost, and only without TLS settings. */
+    /** Returns the URL scheme for a registry. As containerd does by default, uses plain HTTP only for localhost without TLS settings. */
     private String scheme(String name) {
         boolean isHere = name.startsWith("localhost") || name.startsWith("127.");
         boolean saysTls = Optional.ofNullable(registries.access().get(name))

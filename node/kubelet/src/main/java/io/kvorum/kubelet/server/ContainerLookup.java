@@ -40,7 +40,10 @@ final class ContainerLookup {
                 .max(Comparator.comparingLong(PodSandbox::getCreatedAt));
     }
 
-    /** With the UID, because a deleted pod of the same name may still be stopping. A mirror pod's UID is not that of its containers. */
+    /**
+     * Returns the labels that select a pod's containers. They include the pod's UID, because a deleted pod of the same name may still be
+     * stopping. The UID of a mirror pod is not used, because its containers have a different UID.
+     */
     static Map<String, String> labels(List<Pod> pods, String namespace, String name) {
         Map<String, String> labels =
                 new TreeMap<>(Map.of(PodLabels.POD_NAMESPACE, namespace, PodLabels.POD_NAME, name));

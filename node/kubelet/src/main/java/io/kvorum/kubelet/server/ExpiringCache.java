@@ -28,7 +28,10 @@ final class ExpiringCache<Q, A> {
         this.clock = clock;
     }
 
-    /** Loads without holding a lock, so concurrent callers may both load. */
+    /**
+     * Returns the cached value, or loads it from {@code source}. No lock is held while loading, so concurrent callers may both load the
+     * value.
+     */
     A get(Q question, Function<Q, A> source) {
         Optional<A> known = known(question);
         if (known.isPresent()) {

@@ -86,7 +86,7 @@ final class KubeletAuth {
                 () -> rights.get(right, each -> reviews.mayUse(each.caller(), each.verb(), each.subresource())), false);
     }
 
-    /** Access is denied if the API server does not respond. */
+    /** Runs a request to the API server. If the API server does not respond, returns {@code otherwise}, so that access is denied. */
     private <T> T asking(java.util.function.Supplier<T> question, T otherwise) {
         boolean isOurTurn = false;
         try {

@@ -232,7 +232,10 @@ public final class KubeletEndpoint implements Endpoint {
         sendLog(exchange, request, status.get());
     }
 
-    /** The container in {@code lastState}. During a back-off, that is the newest one. */
+    /**
+     * Returns the previous container, which is the one in {@code lastState}. During a back-off, the previous container is also the
+     * newest one.
+     */
     private Optional<String> previous(String namespace, String pod, String container, List<Container> found) {
         return WaitingReason.statusOf(pods.get(), namespace, pod, container)
                 .map(status -> status.getLastState())
@@ -268,7 +271,7 @@ public final class KubeletEndpoint implements Endpoint {
         }
     }
 
-    /** The path may have the pod's UID before the container name. */
+    /** Finds the running container that a request path names. The path may have the pod's UID before the container name. */
     private Optional<Container> running(List<String> path) {
         return path.size() < 4
                 ? Optional.empty()

@@ -52,7 +52,7 @@ final class LogStream implements ContainerLog.LineSink {
         return left > 0;
     }
 
-    /** The runtime drops trailing zeros of the fraction; clients expect nine digits. */
+    /** Pads the fractional seconds of a timestamp to nine digits, as clients expect. The runtime drops trailing zeros. */
     private static String withNanoseconds(String time) {
         Matcher parts = TIME.matcher(time);
         if (!parts.matches()) {

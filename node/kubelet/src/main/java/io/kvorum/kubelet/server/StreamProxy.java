@@ -108,7 +108,7 @@ final class StreamProxy {
         }
     }
 
-    /** Reads byte by byte, so that the data after the response head stays in the stream. */
+    /** Reads the response head byte by byte, so that the data after the head stays in the stream. */
     private static Answer readAnswer(InputStream in) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int matched = 0;

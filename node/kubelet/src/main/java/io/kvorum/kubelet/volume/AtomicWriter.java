@@ -59,8 +59,8 @@ final class AtomicWriter {
     }
 
     /**
-     * The link's target directory. Containers started by earlier versions can write here and point the link at any host directory, so
-     * only a plain name of a real directory is accepted.
+     * Returns the timestamped directory that the link points to. Containers started by earlier Kvorum versions can write to the volume
+     * and point the link at any host directory, so the target is accepted only if it is the plain name of a real directory.
      */
     private Optional<Path> dated(Path pointer) throws IOException {
         if (!Files.isSymbolicLink(pointer)) {

@@ -96,7 +96,7 @@ final class ClaimedVolumes {
         return place;
     }
 
-    /** Mounts again if it was unmounted, or a container would write to the local disk. */
+    /** Mounts an NFS volume, and mounts it again if it was unmounted. Otherwise a container would write to the local disk. */
     private Path share(Pod pod, PersistentVolume volume) throws IOException {
         return shares.mount(
                 pod,
@@ -155,14 +155,17 @@ final class ClaimedVolumes {
         return place.toRealPath();
     }
 
-    /** Returns true if the directory is created before the volume, so that a missing directory means missing data. */
+    /** Returns true if the volume's directory is created before the PersistentVolume, so that a missing directory means missing data. */
     private static boolean isMadeBefore(PersistentVolume volume) {
         return volume.getSpec().getLocal() != null
                 || VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)
                         .isPresent();
     }
 
-    /** A claim of this name that was not created for the pod's ephemeral volume contains another workload's data. */
+    /**
+     * Throws unless the claim was created for this pod's ephemeral volume. Any other claim of this name contains another workload's
+     * data.
+     */
     void requireMadeFor(Pod pod, String claimName) {
         if (!PodClaims.isMadeFor(pod, claimed(pod, claimName).claim())) {
             throw new SetupFailed(
@@ -238,7 +241,10 @@ final class ClaimedVolumes {
                         + "driver for this storage");
     }
 
-    /** A missing directory is never created: a database would start empty in it while its data is elsewhere. */
+    /**
+     * Throws if the volume's directory is missing. The directory is never created here, because a database would start empty in it while
+     * its data is elsewhere.
+     */
     private static void requireDirectory(PersistentVolume volume, Path place) {
         if (!Files.isDirectory(place)) {
             throw rejected(

@@ -74,7 +74,7 @@ final class EmptyDirs {
         return group.isPresent() ? WORLD_WRITABLE | SETGID : WORLD_WRITABLE;
     }
 
-    /** The size in a medium such as {@code HugePages-2Mi}, otherwise the one that the pod's containers request. */
+    /** Returns the huge page size from a medium such as {@code HugePages-2Mi}, or else the page size that the pod's containers request. */
     private static String pageSize(String medium, Pod pod) {
         Matcher named = HUGE_PAGES_OF_SIZE.matcher(medium);
         if (named.matches()) {
@@ -99,7 +99,10 @@ final class EmptyDirs {
         return asked.getFirst().substring(HugePages.RESOURCE.length());
     }
 
-    /** Creates it atomically with its owner and mode, which a container may change later and which are never reset. */
+    /**
+     * Creates the volume's directory atomically with its owner and mode. A container may change both later, and the kubelet never resets
+     * them.
+     */
     static void make(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
         Path fresh = staging.resolve("..empty");
         Directories.delete(fresh);

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** Manages the directories of {@code local-path} persistent volumes. Thread-safe and idempotent. */
 public final class LocalPathDirectories {
-    /** With less free space than this, a node has disk pressure and accepts no pods, so no volume is created either. */
+    /** The minimum free space in percent. Below it, a node has disk pressure and accepts no pods, so no volume is created either. */
     private static final int KEPT_PERCENT = 5;
 
     private LocalPathDirectories() {}

@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
  * @param root the node's directory for such volumes
  */
 public record LocalPathDirectory(Path root, Path path) {
-    /** K3s's naming. Without a root, no other name can be created or removed. */
+    /**
+     * Matches K3s's names for volume directories. Unless a root directory is specified, only directories with such a name can be created
+     * or removed.
+     */
     private static final Pattern NAME = Pattern.compile("pvc-[A-Za-z0-9][A-Za-z0-9._-]{0,250}");
 
     /** A directory named after its volume. */
@@ -49,7 +52,10 @@ public record LocalPathDirectory(Path root, Path path) {
         return path.resolve("..").normalize();
     }
 
-    /** A container may have created a symbolic link under the root that points anywhere. */
+    /**
+     * Throws if a directory between the root and the volume's directory is a symbolic link. A container may have created such a link,
+     * and it can point anywhere.
+     */
     void requireNoLinks() throws IOException {
         for (Path each = parent(); !each.equals(root); each = each.resolve("..").normalize()) {
             if (Files.isSymbolicLink(each)) {

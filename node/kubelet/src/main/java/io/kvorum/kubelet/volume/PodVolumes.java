@@ -69,7 +69,7 @@ public final class PodVolumes {
     private final Mounts mounts;
     private final VolumeMeters meters;
     private final InstantSource clock;
-    /** By pod UID; removed with the pod. */
+    /** The prepared volumes by pod UID and volume name. An entry is removed with its pod. */
     private final Map<String, SortedMap<String, PreparedVolume>> known = new ConcurrentHashMap<>();
 
     private final ClaimDirectories claimDirectories = new ClaimDirectories();
@@ -107,7 +107,7 @@ public final class PodVolumes {
         return prepare(fields, Stage.RUNS, outdated);
     }
 
-    /** Only a claim can be a block device. */
+    /** Throws if a container uses a volume that is not a claim as a block device. */
     private static void rejectDevices(Pod pod) {
         Set<String> claimed = pod.getSpec().getVolumes().stream()
                 .filter(volume -> PodClaims.of(pod, volume).isPresent())
@@ -125,7 +125,10 @@ public final class PodVolumes {
                         }));
     }
 
-    /** One failed volume does not keep the local ones from their update; further failures are suppressed by the first. */
+    /**
+     * Prepares the volumes that a pod needs. After one volume has failed, only projected and hostPath volumes are still updated. Throws
+     * the first failure, with further failures as suppressed exceptions.
+     */
     private SortedMap<String, PreparedVolume> prepare(PodFields fields, Stage stage, Consumer<SetupFailed> outdated) {
         String uid = fields.pod().getMetadata().getUid();
         SortedMap<String, PreparedVolume> before = known.getOrDefault(uid, Collections.emptySortedMap());
@@ -175,7 +178,10 @@ public final class PodVolumes {
         }
     }
 
-    /** As in upstream, an update of a projected volume counts as a mount, but a check of another mounted volume does not. */
+    /**
+     * Prepares a volume and records the duration. As in upstream, an update of a projected volume counts as a mount, but a check of any
+     * other mounted volume does not.
+     */
     private PreparedVolume timedPrepare(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget)
             throws IOException {
         String uid = fields.pod().getMetadata().getUid();
@@ -200,7 +206,10 @@ public final class PodVolumes {
         return Files.isSymbolicLink(projectedVolume.resolve("..data"));
     }
 
-    /** Storage is mounted even if unused, because it cannot be added for an ephemeral container once the pod runs. */
+    /**
+     * Returns the volumes to set up. Skips projected and hostPath volumes that no container mounts. Other volumes are set up even if
+     * unused, because they cannot be added for an ephemeral container once the pod runs.
+     */
     private static List<Volume> needed(Pod pod) {
         Set<String> mounted = Stream.concat(
                         ClaimUse.containers(pod).flatMap(container -> container.getVolumeMounts().stream()),
@@ -282,7 +291,10 @@ public final class PodVolumes {
         return new PreparedVolume(place, readOnly);
     }
 
-    /** A pod keeps the image that it got, even if the tag moves later. */
+    /**
+     * Mounts an image volume unless it is already mounted. A pod keeps the image that it first got, even if the tag later refers to
+     * another image.
+     */
     private Path ofImage(Pod pod, Volume volume) throws IOException {
         Path place = place(paths, pod, volume);
         if (!mounts.isMounted(place)) {
@@ -311,8 +323,8 @@ public final class PodVolumes {
     }
 
     /**
-     * Mounts a tmpfs so that secrets never reach the disk. Returns false for plain files from an earlier version that running containers
-     * still read: these are kept up to date and removed when the pod restarts.
+     * Mounts a tmpfs so that secrets never reach the disk. Returns false if running containers still read files that an earlier Kvorum
+     * version wrote to the disk; those files are kept up to date and are removed when the pod restarts.
      */
     private boolean holdInMemory(Path place, Stage stage, Optional<Long> group) throws IOException {
         if (mounts.isMounted(place)) {
@@ -350,9 +362,9 @@ public final class PodVolumes {
 
     /**
      * Bind-mounts a subPath at {@code target}, replacing any mount there. The runtime gets this mount instead of the subPath itself,
-     * which a container that writes to the volume could replace.
+     * because a container that writes to the volume could replace the subPath.
      *
-     * @param shared true if the container's mounts there propagate to the host
+     * @param shared true if the container's mounts under {@code target} propagate to the host
      */
     public void mountPart(PreparedVolume volume, String subPath, Path target, boolean shared) throws IOException {
         try (SubPath part = SubPath.find(volume.path(), subPath)) {
@@ -385,14 +397,14 @@ public final class PodVolumes {
         known.remove(podUid);
     }
 
-    /** Releases only the pod's CSI volumes. Idempotent. */
+    /** Releases only the pod's CSI, iSCSI and Fibre Channel volumes. Idempotent. */
     public void letGo(String podUid) throws IOException {
         claimDirectories.forget(podUid);
         meters.unmount(podUid, VolumePlugins::isAttachable, () -> releaseAttached(podUid));
     }
 
     private void releaseAttached(String podUid) throws IOException {
-        // subPaths first, or a driver may find its volume busy.
+        // Unmount subPaths first, or a driver may find its volume busy.
         unmountAll(paths.pod(podUid).resolve(PARTS));
         ofDrivers.release(podUid);
         if (Files.exists(disks.places(podUid))) {
@@ -405,7 +417,9 @@ public final class PodVolumes {
         ofFibreChannel.letGo(podUid); // Includes block devices, which are not mounted.
     }
 
-    /** Frees the memory and disk space of a terminated pod's emptyDir and API volumes; safe to repeat. */
+    /**
+     * Frees the memory and disk space of a terminated pod's emptyDir, ConfigMap, Secret, downward API and projected volumes. Idempotent.
+     */
     public void deleteContents(String podUid) throws IOException {
         meters.unmount(
                 podUid,
@@ -423,7 +437,10 @@ public final class PodVolumes {
         }
     }
 
-    /** Deleting through a mount would delete data that the pod does not own, such as that of a persistent volume. */
+    /**
+     * Unmounts everything under the directory, and throws if a mount remains. Deleting through a mount would delete data that the pod
+     * does not own, such as that of a persistent volume.
+     */
     private void unmountAll(Path folder) throws IOException {
         List<Path> mounted = mounts.below(folder);
         if (mounted.isEmpty()) {

@@ -129,7 +129,10 @@ final class ProjectedFiles {
         return new SetupFailed(REASON, "source " + source + " of a projected volume is not supported on this node");
     }
 
-    /** Readable by the pod's group and by the one user that all containers run as; without either, by all users. */
+    /**
+     * Returns a token file that is readable by the pod's group and by the user that all its containers run as. If the pod has neither
+     * such a group nor such a user, all users can read the file.
+     */
     private static FileContent tokenFile(Bytes token, int mode, Pod pod) {
         Optional<Long> user = onlyUser(pod);
         boolean isRestricted = user.isPresent() || ClaimedVolumes.groupOf(pod).isPresent();

@@ -13,7 +13,10 @@ final class VolumePlugins {
 
     private VolumePlugins() {}
 
-    /** Empty for a claim and for unsupported types. Omits the driver of an inline CSI volume, because any pod can invent a name. */
+    /**
+     * Returns the plugin name of a pod's volume; empty for a claim and for unsupported types. Omits the driver of an inline CSI volume,
+     * because a pod can specify any driver name.
+     */
     static Optional<String> of(Volume volume) {
         return first(Stream.of(
                 named(volume.getConfigMap(), "configmap"),

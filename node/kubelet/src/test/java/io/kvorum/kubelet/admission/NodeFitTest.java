@@ -78,7 +78,7 @@ class NodeFitTest {
     }
 
     @Test
-    void onlyNoExecuteTaintsReject() {
+    void onlyNoExecuteTaintsCauseAPodToBeRejected() {
         node.editSpec().addToTaints(new Taint("NoSchedule", "a", null, null)).endSpec();
         assertThat(reason(0)).isEmpty();
         node.editSpec().addToTaints(new Taint("NoExecute", "a", null, null)).endSpec();

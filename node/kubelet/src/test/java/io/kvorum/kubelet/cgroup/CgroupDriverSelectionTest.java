@@ -38,7 +38,7 @@ class CgroupDriverSelectionTest {
     }
 
     @Test
-    void runningPodsKeepTheirDriver() throws IOException {
+    void runningPodsKeepTheirCgroupDriver() throws IOException {
         Files.createFile(root.resolve("cgroup.controllers"));
 
         setPopulated("kubepods", 1);

@@ -70,7 +70,7 @@ class PodCgroupsTest {
     }
 
     @Test
-    void burstableWeighsAsMuchAsItsActivePodsRequestAndBestEffortTheLeast() throws IOException {
+    void burstableCpuWeightFollowsActivePodRequestsAndBestEffortGetsTheMinimum() throws IOException {
         CgroupFixture host = new CgroupFixture(root, CgroupDriver.CGROUPFS);
         host.provide("kubepods/burstable", "kubepods/besteffort");
         QosCgroups classes = host.classes(ReservedResources.NOTHING);
@@ -150,7 +150,7 @@ class PodCgroupsTest {
     }
 
     @Test
-    void systemdGetsTheParentsFirstAndEachSliceOnce() throws IOException {
+    void systemdSlicesAreCreatedOnceEachWithParentsFirst() throws IOException {
         CgroupFixture host = new CgroupFixture(root, CgroupDriver.SYSTEMD);
         PodCgroups pods = host.pods(IsolationSettings.DEFAULT);
         Pod pod = pod("a-1", container("cpu", "705m"));

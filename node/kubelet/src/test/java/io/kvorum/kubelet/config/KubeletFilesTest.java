@@ -17,7 +17,7 @@ class KubeletFilesTest {
     private Path directory;
 
     @Test
-    void filesAreEquivalentToArgumentsWhichOverrideThem() throws IOException {
+    void configFilesAreEquivalentToArgumentsAndArgumentsTakePrecedence() throws IOException {
         write("00-k3s-defaults.conf", "maxPods: 1");
         write("10-shop.conf", """
                 apiVersion: kubelet.config.k8s.io/v1beta1

@@ -78,7 +78,7 @@ class NodeProgramsTest {
     }
 
     @Test
-    void linksFollowTheSelection() throws IOException {
+    void symlinksPointToTheSelectedPrograms() throws IOException {
         Path run = host.resolve("run");
         provide(host.resolve("sbin"), "runc", "");
 

@@ -28,7 +28,7 @@ class QosClassTest {
     }
 
     @Test
-    void aPodKeepsItsInitialClass() {
+    void podKeepsItsInitialQosClass() {
         Pod made = new PodBuilder(PLAIN)
                 .withNewStatus()
                 .withQosClass("Burstable")

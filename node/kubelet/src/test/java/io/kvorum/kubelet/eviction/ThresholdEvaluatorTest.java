@@ -82,7 +82,7 @@ class ThresholdEvaluatorTest {
     }
 
     @Test
-    void anUnknownLevelIsNotPressure() {
+    void unknownSignalValueCausesNoPressure() {
         ThresholdEvaluator history = history(Threshold.hard(EvictionSignal.NODE_INODES, ThresholdValue.percent(5)));
         assertThat(history.judge(Map.of(), START)).isEqualTo(Pressure.NONE);
         assertThat(history.judge(Map.of(EvictionSignal.NODE_INODES, new Level(0, 0)), START))
@@ -92,7 +92,7 @@ class ThresholdEvaluatorTest {
     }
 
     @Test
-    void theFullerOfTwoDisksApplies() {
+    void thresholdIsEvaluatedAgainstTheFullerOfTwoDisks() {
         assertThat(new Level(50, 100).scarcer(new Level(10, 1000))).isEqualTo(new Level(10, 1000));
         assertThat(new Level(50, 100).scarcer(new Level(0, 0))).isEqualTo(new Level(50, 100));
         assertThat(new Level(0, 0).scarcer(new Level(50, 100))).isEqualTo(new Level(50, 100));

@@ -53,7 +53,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void unsyncedImageIsSuspectAfterAPowerLoss() {
+    void unsyncedImageIsTreatedAsPossiblyCorruptAfterAPowerLoss() {
         images.add("sha256:1");
         sync.step();
         images.add("sha256:2");
@@ -68,7 +68,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void firstImagesOfANodeAreAlsoSuspect() {
+    void imageAddedBeforeTheFirstSyncIsTreatedAsPossiblyCorrupt() {
         sync.begin();
         images.add("sha256:1");
 
@@ -76,7 +76,7 @@ class ImageSyncTest {
     }
 
     @Test
-    void noImageIsSuspectWithoutAList() throws IOException {
+    void noImageIsTreatedAsCorruptIfTheListOfSyncedImagesIsMissingOrEmpty() throws IOException {
         images.add("sha256:1");
         assertThat(sync.unsure()).isEmpty();
 

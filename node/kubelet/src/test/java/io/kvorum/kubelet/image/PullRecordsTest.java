@@ -45,7 +45,7 @@ class PullRecordsTest {
     }
 
     @Test
-    void anonymousPullOpensTheImage() {
+    void anonymousPullMakesTheImageAvailableToAllPods() {
         records().pulledWith(SECRET, ID, "a", false);
         records().pulledByNode(ID);
 

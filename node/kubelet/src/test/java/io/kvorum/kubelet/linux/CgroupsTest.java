@@ -36,7 +36,7 @@ class CgroupsTest {
     }
 
     @Test
-    void emptyMountPointIsNoHierarchy() throws IOException {
+    void emptyMountPointIsNotACgroupHierarchy() throws IOException {
         Path hugetlb = Files.createDirectory(root.resolve("hugetlb"));
 
         new Cgroups(root).create("/kubepods", WITHOUT_LIMIT);

@@ -34,7 +34,7 @@ class PodShutdownTest {
     }
 
     @Test
-    void nextPriorityStopsWhileTheSandboxesOfTheLastOneAreStillStopping() throws Exception {
+    void podsOfTheNextPriorityStopWhileSandboxesOfThePreviousPriorityAreStillStopping() throws Exception {
         PodShutdown shutdown = new PodShutdown(new ShutdownOrder(ShutdownSettings.DEFAULT), (_, _, _) -> {
             var stopping = new PodShutdown.Stopping(new CountDownLatch(1), new CountDownLatch(1));
             started.add(stopping);

@@ -23,7 +23,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void withoutTheFileNothingIsChanged() throws IOException {
+    void nothingIsChangedWithoutARegistriesFile() throws IOException {
         RegistryHosts none = RegistryHosts.of(file);
         none.writeInto(hosts);
         assertThat(hosts).isEmptyDirectory();
@@ -180,7 +180,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void wildcardSettingsApplyToRegistriesWithoutTheirOwn() throws IOException {
+    void wildcardSettingsApplyToRegistriesWithoutTheirOwnSettings() throws IOException {
         write("""
                 mirrors:
                   quay.io: {endpoint: ["https://mirror.local"]}

@@ -45,7 +45,7 @@ class AtomicWriterTest {
     }
 
     @Test
-    void aRefreshLeavesADirectoryAloneThatTheDataLinkWasTurnedTo() throws IOException {
+    void refreshDoesNotModifyTheTargetOfARedirectedDataSymlink() throws IOException {
         point("..data", foreign);
 
         write(Map.of("a", "2"), NOW.plusSeconds(30));

@@ -116,7 +116,7 @@ class LocalPathDirectoriesTest {
     }
 
     @Test
-    void rootIsClosedToOtherUsers() throws IOException {
+    void rootDirectoryIsInaccessibleToOtherUsers() throws IOException {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         LocalPathDirectories.make(LocalPathDirectory.of(directory.toString(), NAME), 0);

@@ -78,7 +78,10 @@ final class AnswerCache {
         }
     }
 
-    /** The smallest TTL of any record. A negative response has its SOA's TTL, and is not cached without one. */
+    /**
+     * Returns the smallest TTL of the response's records. A negative response uses the TTL of its SOA record, and is not cached if it
+     * has no SOA record.
+     */
     private static long lifeSeconds(Message answer) {
         long shortest = LONGEST.toSeconds();
         for (int section : new int[] {Section.ANSWER, Section.AUTHORITY, Section.ADDITIONAL}) {

@@ -116,7 +116,7 @@ public final class ClusterDns implements AutoCloseable {
         }
     }
 
-    /** Uses the loopback device, because no other one is guaranteed to exist before the first pod. */
+    /** Adds the listen address to the loopback device, because no other device is guaranteed to exist before the first pod starts. */
     private void giveAddress() {
         InetAddress address = config.listen().getAddress();
         if (!address.isLoopbackAddress()) {

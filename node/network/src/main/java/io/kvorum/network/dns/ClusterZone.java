@@ -155,7 +155,10 @@ final class ClusterZone {
                         : service.getSpec().getClusterIPs());
     }
 
-    /** The name of one endpoint of a Service; otherwise a protocol, which has no records itself. */
+    /**
+     * Resolves a label directly below a Service's name. The label is either the name of one endpoint, or a protocol, which has no
+     * records of its own.
+     */
     private ZoneAnswer belowService(Question question, Service service, String label) {
         if (label.startsWith("_")) {
             boolean known = service.getSpec().getPorts().stream()
@@ -185,7 +188,10 @@ final class ClusterZone {
         return question.wants(Type.SRV) ? all : new NoData();
     }
 
-    /** SRV records of the ports whose {@code name/_protocol} is wanted: of these endpoints, or of the cluster IPs if null. */
+    /**
+     * Returns the SRV records of the ports whose {@code name/_protocol} is requested. The records refer to the given endpoints, or to
+     * the cluster IPs if the endpoints are null.
+     */
     private ZoneAnswer srv(
             Question question, Service service, @Nullable List<NamedEndpoint> endpoints, Predicate<String> wanted) {
         record Target(int port, Name name) {}

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the ConfigMap {@code coredns-custom} and additions to K3s's {@code coredns}. If they are missing or unreadable, names resolve
- * as usual. One owner starts and closes it; reads are thread-safe.
+ * Watches the ConfigMap {@code coredns-custom} and additions to K3s's ConfigMap {@code coredns}. If these ConfigMaps are missing or
+ * unreadable, names resolve as usual. One owner starts and closes the watch; reads are thread-safe.
  */
 final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CustomDnsWatch.class);

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 /** The UDP and TCP listeners of a DNS server. Each query runs on a separate virtual thread. One owner opens and closes it. */
 final class DnsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
-    /** Further UDP queries are dropped, as with a full socket buffer, and clients retry. */
+    /** The limit on concurrent UDP queries. Further queries are dropped, as with a full socket buffer, and clients retry. */
     private static final int MAX_QUESTIONS = 2048;
 
-    /** Further connections are closed immediately. */
+    /** The limit on concurrent TCP connections. Further connections are closed immediately. */
     private static final int MAX_CONNECTIONS = 256;
 
     private static final int IDLE_MILLIS = 10_000;
@@ -145,7 +145,10 @@ final class DnsServer implements AutoCloseable {
         }
     }
 
-    /** The deadline covers a client that sends slowly or never reads; it would otherwise hold one of the connections for ever. */
+    /**
+     * Handles one TCP query within a deadline. Without the deadline, a client that sends slowly or never reads would hold one of the
+     * connections forever.
+     */
     private boolean exchangeInTime(Socket socket, DataInputStream in, int length) throws IOException {
         var done = new CompletableFuture<Boolean>();
         var _ = done.orTimeout(IDLE_MILLIS, TimeUnit.MILLISECONDS).exceptionally(_ -> abort(socket));

@@ -23,7 +23,7 @@ import org.xbill.DNS.Rcode;
 /** Forwards queries to the upstream name servers in order, and caches responses briefly. Thread-safe; blocks. */
 final class Forwarder {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
-    /** Further concurrent queries fail, so that a dead upstream server cannot accumulate threads. */
+    /** The limit on concurrent queries. Further queries fail, so that threads do not accumulate while an upstream server is down. */
     private static final int MAX_AT_ONCE = 256;
 
     /** The time for which an unresponsive server is tried last. */
@@ -35,7 +35,10 @@ final class Forwarder {
     private final AnswerCache cache;
     private final UpstreamExchange exchange;
     private final Semaphore space = new Semaphore(MAX_AT_ONCE);
-    /** In practice bounded by the number of servers in resolv.conf; cleared if it grows beyond that. */
+    /**
+     * The time since which each server has been unresponsive. In practice the map is bounded by the number of servers in resolv.conf; it
+     * is cleared if it grows beyond that number.
+     */
     private final Map<InetSocketAddress, Instant> silentSince = new ConcurrentHashMap<>();
 
     Forwarder(

@@ -114,7 +114,7 @@ final class Responder {
         return renamed(answer(renamed(query, question, other), block, transport), other, question);
     }
 
-    /** A copy of the message with the other question. */
+    /** Returns a copy of the message with the question {@code to} instead of {@code from}. */
     private static Message renamed(Message message, Record from, Record to) {
         Message renamed = message.clone();
         renamed.removeAllRecords(Section.QUESTION);
@@ -163,7 +163,7 @@ final class Responder {
         return withOptions(query, reply);
     }
 
-    /** Clients use the first address, so shuffling spreads the load. */
+    /** Shuffles the records to spread the load, because clients use the first address. */
     private List<Record> shuffled(List<Record> records) {
         List<Record> shuffled = new ArrayList<>(records);
         Collections.rotate(shuffled, random.nextInt(Math.max(1, shuffled.size())));
@@ -176,7 +176,7 @@ final class Responder {
         return withOptions(query, reply);
     }
 
-    /** Stub resolvers do not follow CNAMEs themselves. */
+    /** Follows a CNAME to its target, because stub resolvers do not follow CNAMEs themselves. */
     private Message followed(Message query, Name first, Transport transport) {
         Record question = query.getQuestion();
         Message reply = ours(query, Rcode.NOERROR);

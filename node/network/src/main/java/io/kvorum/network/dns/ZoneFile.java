@@ -20,7 +20,7 @@ import org.xbill.DNS.Type;
 
 /** A zone's records, read from a master file (RFC 1035). Immutable. */
 final class ZoneFile implements CustomNames {
-    /** A {@code $GENERATE} line may expand to millions of records. */
+    /** The limit on the number of records, because a {@code $GENERATE} line may expand to millions of records. */
     private static final int MAX_RECORDS = 100_000;
 
     private final Name zone;
@@ -79,7 +79,7 @@ final class ZoneFile implements CustomNames {
                         forAll.stream().map(record -> renamed(record, name)).toList(), type);
             }
             if (records.containsKey(new Name(name, labels))) {
-                break; // A wildcard higher up does not match names under this one.
+                break; // A wildcard in a parent domain does not match names under this name.
             }
         }
         return fallsThrough ? new NotOurs() : new NoName();

@@ -3,7 +3,7 @@ package io.kvorum.network.overlay;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The overlay annotations of a Node. They are flannel's, so that the two interoperate. */
+/** The overlay annotations of a Node. They are the same as flannel's, so that Kvorum and flannel interoperate. */
 final class FlannelAnnotations {
     static final String BACKEND_TYPE = "flannel.alpha.coreos.com/backend-type";
     static final String BACKEND_DATA = "flannel.alpha.coreos.com/backend-data";

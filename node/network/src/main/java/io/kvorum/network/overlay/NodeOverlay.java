@@ -27,11 +27,14 @@ public final class NodeOverlay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeOverlay.class);
     private static final Duration GATHER = Duration.ofMillis(50);
 
-    /** Finding the routes that changed visits every node, so a larger cluster handles more changes at a time. */
+    /**
+     * The pause between updates, per node. Finding the changed routes visits every node, so a larger cluster pauses longer and handles
+     * more changes at a time.
+     */
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
 
     private static final Duration RETRY = Duration.ofSeconds(10);
-    /** Routes may have been changed manually, or the uplink may have been down. */
+    /** The interval at which all routes are set again, because routes may have been changed manually or the uplink may have been down. */
     private static final Duration RENEWAL = Duration.ofMinutes(1);
 
     private final OverlayConfig config;

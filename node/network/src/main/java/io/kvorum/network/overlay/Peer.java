@@ -22,7 +22,7 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
         return podCidr.substring(0, podCidr.indexOf('/'));
     }
 
-    /** Empty until the Node has all required fields. Invalid addresses never reach a command. */
+    /** Builds a peer from a Node; empty until the Node has all required fields. Invalid addresses are never passed to a command. */
     static Optional<Peer> of(Node node, OverlayConfig.Backend backend) {
         Map<String, String> annotations =
                 Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());

@@ -37,7 +37,7 @@ record Uplink(String device, int mtuBytes) {
         return mtuAsListed(device);
     }
 
-    /** The fallback if /sys shows another network namespace. */
+    /** Returns the MTU of a device. This is the fallback for when /sys shows another network namespace. */
     private static int mtuAsListed(String device) {
         String listed =
                 Command.of(DEADLINE, "ip", "-o", "link", "show", "dev", device).runOrThrow();

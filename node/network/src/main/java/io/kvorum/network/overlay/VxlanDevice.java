@@ -49,7 +49,7 @@ final class VxlanDevice {
                 && found.contains(" dstport " + PORT + " ");
     }
 
-    /** A command left by a killed process may create the device concurrently, which is accepted. */
+    /** Creates the device. It is not an error if a command left by a killed process creates the device concurrently. */
     private static void make(OverlayConfig config, Uplink uplink, String podCidr) {
         try {
             ip(
@@ -76,7 +76,10 @@ final class VxlanDevice {
         }
     }
 
-    /** A locally administered address derived from the IP addresses, so that other nodes already know a recreated device. */
+    /**
+     * Derives a locally administered MAC address from the IP addresses, so that a recreated device has the MAC address that other nodes
+     * already know.
+     */
     static String hardwareAddress(String nodeAddress, String podCidr) {
         int mixed = (nodeAddress + " " + podCidr).hashCode();
         int more = (podCidr + " " + nodeAddress).hashCode();

@@ -25,7 +25,10 @@ enum Direction {
         this.peerField = peerField;
     }
 
-    /** Without policyTypes, a policy applies to ingress, and to egress if it has egress rules. */
+    /**
+     * Returns true if the policy applies to this direction. Without policyTypes, a policy applies to ingress, and also to egress if it
+     * has egress rules.
+     */
     boolean concerns(NetworkPolicySpec spec) {
         List<String> types = spec.getPolicyTypes();
         return types.isEmpty() ? this == INGRESS || !spec.getEgress().isEmpty() : types.contains(policyType);

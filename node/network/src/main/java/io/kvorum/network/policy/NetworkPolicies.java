@@ -43,7 +43,10 @@ public final class NetworkPolicies implements AutoCloseable {
     private static final long SHORTEST_GATHER_MILLIS = 50;
 
     private static final long LONGEST_GATHER_MILLIS = 500;
-    /** With thousands of policies an update is expensive, and a long burst must not use a whole CPU. */
+    /**
+     * The pause before the next update, as a multiple of the last update's duration. With thousands of policies an update is expensive,
+     * and a long burst of changes must not use a whole CPU.
+     */
     private static final int REST = 4;
 
     private static final Duration LOOK = Duration.ofSeconds(10);
@@ -52,7 +55,10 @@ public final class NetworkPolicies implements AutoCloseable {
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
-    /** Cluster DNS runs in each node's process, but policies written for K3s select its pods. */
+    /**
+     * Represents cluster DNS as a pod. Cluster DNS runs in each node's process, but policies written for K3s select it by the labels of
+     * DNS pods.
+     */
     private static final PolicyPod CLUSTER_DNS = new PolicyPod(
             "kube-system",
             Map.of("k8s-app", "kube-dns"),
@@ -127,7 +133,7 @@ public final class NetworkPolicies implements AutoCloseable {
                         .anyMatch(policy -> LabelSelectors.matches(
                                 policy.getSpec().getPodSelector(),
                                 pod.getMetadata().getLabels()));
-        // Added last, so that rules that include the pod also include the policies that select it.
+        // Add the pod last, so that any ruleset that includes the pod also includes the policies that select the pod.
         Starting own = starting.add(pod.getMetadata().getUid(), seen.get(), isSelected);
         if (isSelected && own.inForce().getCount() > 0) {
             changed.offer(true);
@@ -222,7 +228,7 @@ public final class NetworkPolicies implements AutoCloseable {
         lastFailure = why;
     }
 
-    /** Empty while pods and namespaces cannot be listed; the rules then stay unchanged. */
+    /** Computes the desired rules. Returns empty while pods and namespaces cannot be listed; the loaded rules then stay unchanged. */
     private Optional<NftRuleset> wanted(List<Starting> waiting) throws InterruptedException {
         List<NetworkPolicy> all = policies.all();
         if (all.isEmpty()) {

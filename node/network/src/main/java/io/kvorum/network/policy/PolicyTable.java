@@ -215,7 +215,7 @@ final class PolicyTable {
                 .collect(Collectors.toMap(PolicyPod::address, pod -> "", (one, other) -> one, TreeMap::new));
     }
 
-    /** Long enough that a colliding policy cannot be found. */
+    /** Returns an ID derived from the content. The ID is long enough that a user cannot find a policy with a colliding ID. */
     private static String id(List<?> meaning) {
         return Sha256.hex(meaning.toString()).substring(0, 32);
     }

@@ -19,7 +19,7 @@ final class PortSections {
 
     private PortSections() {}
 
-    /** Only the sections that allow a peer that is not allowed on all ports. */
+    /** Returns the port sections of one protocol. Omits a section if all its peers are already allowed on all ports. */
     static List<Section> of(String protocol, List<AllowedTraffic> allowances, RuleBudget budget) {
         List<Rule> rules = allowances.stream()
                 .flatMap(each -> each.ports().stream().map(ports -> new Rule(ports, each.peers())))

@@ -46,8 +46,8 @@ final class StartingPods {
     }
 
     /**
-     * All pods with an address, from {@code starting} if it has them, otherwise from the API. After a reboot, the API still shows
-     * addresses that other pods may have by now.
+     * Returns all pods that have an address. Entries in {@code starting} take precedence over the pods from the API server, because
+     * after a reboot the API server still shows addresses that other pods may have by now.
      */
     static List<PolicyPod> merge(List<Pod> listed, List<Starting> starting) {
         Map<String, Pod> others = new LinkedHashMap<>();

@@ -32,7 +32,7 @@ record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
         boundPorts = List.copyOf(boundPorts);
     }
 
-    /** An unknown Node and an unreadable entry allow no address. */
+    /** Reads the scope from a Node's annotations. If the Node is unknown or an entry is unreadable, no address is allowed. */
     static BalancerScope of(@Nullable Node node) {
         if (node == null) {
             return NONE;

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Resets new connections from an ingress controller to pods on unreachable nodes. Such a proxy connects to a Service's pods directly,
- * and would otherwise wait for each of them until its node is marked as not ready.
+ * Resets new connections from an ingress controller to pods on unreachable nodes. An ingress controller connects to a Service's pods
+ * directly, and would otherwise wait for each such pod until its node is marked as not ready.
  *
- * @param callers this node's pods of the Services that have the annotation
+ * @param callers this node's pods of the Services that have the annotation {@code kvorum.io/fail-fast}
  * @param unreachable pods on unreachable nodes whose Services all have other endpoints
  */
 record FailFast(List<String> callers, List<String> unreachable) {
@@ -33,7 +33,10 @@ record FailFast(List<String> callers, List<String> unreachable) {
         unreachable = List.copyOf(unreachable);
     }
 
-    /** Addresses removed from the EndpointSlices stay unreachable, because the callers see the removal later than this node. */
+    /**
+     * Computes the next state from the current Services and EndpointSlices. An unreachable address stays listed after its removal from
+     * the EndpointSlices, because the ingress controller sees the removal later than this node does.
+     */
     FailFast next(String node, List<Service> services, List<EndpointSlice> slices, Predicate<Endpoint> answers) {
         Map<ObjectKey, List<Endpoint>> endpoints = new HashMap<>();
         slices.forEach(slice -> ServiceTable.service(slice)
@@ -57,7 +60,10 @@ record FailFast(List<String> callers, List<String> unreachable) {
         return new FailFast(addresses(callers), List.copyOf(unreachable));
     }
 
-    /** Only in kube-system, because a user who can write EndpointSlices could list other users' pods. */
+    /**
+     * Returns true if the Service enables fail-fast with its annotation. Only Services in kube-system may do so, because a user who can
+     * write EndpointSlices could add other users' pods as endpoints.
+     */
     private static boolean isRequestedBy(Service service) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(service.getMetadata().getAnnotations(), Map.of());

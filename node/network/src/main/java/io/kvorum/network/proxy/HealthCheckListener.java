@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HealthCheckListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheckListener.class);
-    /** Further concurrent connections are closed. */
+    /** The limit on concurrent connections. Further connections are closed. */
     private static final int MAX_CALLERS = 32;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);

@@ -56,7 +56,8 @@ final class NftTableBuilder {
         builder.chains.put("fail-fast", failFast.chain());
         config.clusterDns().ifPresent(builder::addDns);
         rules.forEach(builder::add);
-        // If two Services claim one external address, the first gets it and is not rejected because of the other.
+        // If two Services claim one external address, the first Service gets the address, and the reject rules of the
+        // second must not apply to it.
         builder.rejections.keySet().removeAll(builder.addresses.keySet());
         builder.nodePortRejections.keySet().removeAll(builder.nodePorts.keySet());
         SortedMap<String, SortedMap<String, String>> maps = new TreeMap<>();
@@ -179,7 +180,10 @@ final class NftTableBuilder {
         return lines;
     }
 
-    /** The timeout is part of the name, because the kernel cannot change it in an existing set. */
+    /**
+     * Returns the name of an endpoint's session affinity set. The timeout is part of the name, because the kernel cannot change the
+     * timeout of an existing set.
+     */
     private static String affinitySet(String endpoint, int seconds) {
         return "stay-" + endpoint + "-" + seconds;
     }

@@ -165,7 +165,10 @@ final class NodeProber implements AutoCloseable {
         end(key);
     }
 
-    /** One response settles all pending probes, because a retransmitted probe would look like a slow one. */
+    /**
+     * Records a node's response. One response completes all pending probes of that node, because a retransmitted probe would look like a
+     * slow one.
+     */
     private void answered(Question question, NodeReachability.Answer answer) {
         question.node().check().answered(answer, question.at(), System.nanoTime(), usual());
         end(other -> other.node().equals(question.node()));

@@ -20,11 +20,14 @@ final class NodeReachability {
         REFUSED
     }
 
-    /** Tolerates packet loss and a slow host. */
+    /** The number of consecutive unanswered probes after which a node counts as unreachable. It tolerates packet loss and a slow host. */
     static final int MAX_UNANSWERED = 6;
     /** The probe interval while a response is overdue. A response from the same site takes a millisecond. */
     static final Duration AGAIN = Duration.ofMillis(100);
-    /** After a power failure, a node needs time to report which of its pods are running. This also damps a flapping link. */
+    /**
+     * The time for which a node must accept connections before it counts as reachable again. After a power failure, a node needs time to
+     * report which of its pods are running. The delay also damps a flapping link.
+     */
     static final Duration RETURN = Duration.ofSeconds(10);
 
     private long nextAt;

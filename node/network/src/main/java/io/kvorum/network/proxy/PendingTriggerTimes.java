@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The trigger times of the EndpointSlice changes that the rules do not reflect yet. Any thread adds; one thread reads and removes. */
 final class PendingTriggerTimes {
     static final String ANNOTATION = "endpoints.kubernetes.io/last-change-trigger-time";
-    /** Further changes are not measured until a sync succeeds. */
+    /** The limit on pending trigger times. Further changes are not measured until a sync succeeds. */
     static final int MAX_PENDING = 1000;
 
     private static final String HEADLESS = "service.kubernetes.io/headless";

@@ -41,7 +41,10 @@ public final class ServiceProxy implements AutoCloseable {
     /** Changes come in bursts, which are batched into one transaction. */
     private static final Duration GATHER = Duration.ofMillis(50);
 
-    /** Finding the rules that changed visits every endpoint, so a larger cluster handles more changes at a time. */
+    /**
+     * The pause between syncs, per endpoint. Finding the changed rules visits every endpoint, so a larger cluster pauses longer and
+     * handles more changes at a time.
+     */
     private static final Duration PAUSE_PER_ENDPOINT = Duration.ofNanos(50_000);
 
     private static final int MAX_PAUSE_ENDPOINTS = 40_000;
@@ -108,7 +111,7 @@ public final class ServiceProxy implements AutoCloseable {
         return node != null && node.getMetadata().getName().equals(config.nodeName());
     }
 
-    /** Only this node's zone is needed; the zones of others are in the EndpointSlices. */
+    /** Returns the zone of a Node. Only this node's zone is needed; the zones of other nodes are in the EndpointSlices. */
     private Optional<String> zone(@Nullable Node node) {
         return Optional.ofNullable(node)
                 .filter(this::isOwn)
@@ -137,7 +140,7 @@ public final class ServiceProxy implements AutoCloseable {
         }
     }
 
-    /** Returns the pause before the next sync. */
+    /** Syncs the rules once and returns the pause before the next sync. */
     private Duration sync() {
         long startNanos = System.nanoTime();
         List<Instant> triggers = triggerTimes.all();

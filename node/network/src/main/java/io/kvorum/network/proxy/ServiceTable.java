@@ -31,7 +31,7 @@ final class ServiceTable {
     private static final int MAX_AFFINITY_SECONDS = 86_400;
     static final int MAX_RULES_PER_NAMESPACE = 100_000;
     private static final int SEARCHED_PORTS_PER_RULE = 100;
-    /** A new Service never displaces one that is in use. */
+    /** Sorts Services by age, so that a new Service never displaces one that is in use. */
     private static final Comparator<Service> OLDEST_FIRST = Comparator.comparing((Service service) ->
                     requireNonNullElse(service.getMetadata().getCreationTimestamp(), ""))
             .thenComparing(ObjectKey::of);
@@ -95,7 +95,10 @@ final class ServiceTable {
         return labels != null && labels.containsKey("service.kubernetes.io/service-proxy-name");
     }
 
-    /** Each port repeats all endpoints and external addresses, and is searched among the ports of each slice. */
+    /**
+     * Estimates the number of rules that a Service needs. Each port needs rules for all endpoints and external addresses, and the search
+     * for the port in each EndpointSlice counts too.
+     */
     private static long ruleCount(Service service, List<EndpointSlice> slices) {
         ServiceSpec spec = service.getSpec();
         long perPort = 1L
@@ -137,7 +140,8 @@ final class ServiceTable {
                 .flatMap(text -> RuleValues.network(text).stream())
                 .distinct()
                 .toList();
-        // Without its ranges the load balancer would be open to everyone. As in kube-proxy, IPv6 ranges do not apply.
+        // If no source range is valid, disable the load balancer addresses, which would otherwise be open to all
+        // clients. As in kube-proxy, IPv6 ranges do not apply.
         boolean isClosed = ranges.isEmpty() && written.stream().anyMatch(text -> text == null || !text.contains(":"));
         return new ServicePortRules.Outside(
                 Optional.ofNullable(port.getNodePort()).filter(RuleValues::isPort),
@@ -220,8 +224,8 @@ final class ServiceTable {
     }
 
     /**
-     * The near ready endpoints or, if none is ready, the terminating ones that still serve. Endpoints on unreachable nodes are the last
-     * resort.
+     * Selects the ready endpoints according to their topology hints or, if none is ready, the terminating endpoints that still serve.
+     * Endpoints on unreachable nodes are used only if there are no others.
      */
     private List<Endpoint> chosen(List<Endpoint> ready, List<Endpoint> ending) {
         List<Endpoint> readyThere = ready.stream().filter(answers).toList();

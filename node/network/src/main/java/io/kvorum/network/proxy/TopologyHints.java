@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  */
 record TopologyHints(String node, Optional<String> zone) {
     /**
-     * All endpoints if any lacks a hint, as other proxies may expect, or if none is near. Endpoints on this node are always kept,
-     * because a traffic policy may need them.
+     * Returns the endpoints that are hinted for this node or its zone. Returns all endpoints if none matches, or if any endpoint lacks a
+     * hint, as other proxies may expect. Endpoints on this node are always kept, because a traffic policy may need them.
      */
     List<Endpoint> of(List<Endpoint> ready) {
         return Stream.of(byNode(ready), byZone(ready))

@@ -61,7 +61,7 @@ final class KernelSocket implements AutoCloseable {
         }
     }
 
-    /** Does not block, because netlink responds synchronously. */
+    /** Receives a response. Does not block, because netlink responds synchronously. */
     byte[] receive(String attempt) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);

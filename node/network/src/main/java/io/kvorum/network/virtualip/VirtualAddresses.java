@@ -23,7 +23,10 @@ public final class VirtualAddresses implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VirtualAddresses.class);
     private static final int LIFETIME_SECONDS = 2;
     private static final Duration RENEWAL = Duration.ofMillis(500);
-    /** Somewhat longer than a killed previous holder may still respond for the address. */
+    /**
+     * The number of initial renewals that announce the address. They last somewhat longer than the previous holder may still respond for
+     * the address after its process was killed.
+     */
     private static final int RENEWALS_ANNOUNCED_AT_FIRST = 10;
     /** Later announcements are only for neighbours that missed the first ones. */
     private static final int RENEWALS_BETWEEN_ANNOUNCEMENTS = 20;
@@ -122,7 +125,7 @@ public final class VirtualAddresses implements AutoCloseable {
         }
     }
 
-    /** An address that cannot be removed expires two seconds later. */
+    /** Removes the address from the interface. An address that cannot be removed expires two seconds later. */
     private boolean giveUp(InetAddress address) {
         try {
             if (device != null) {

@@ -68,7 +68,7 @@ class NftScriptTest {
     }
 
     @Test
-    void localPolicyKeepsSourceAndNodeButInClusterClientsReachAllBackends() {
+    void localPolicyKeepsSourceIpAndUsesLocalBackendsButInClusterClientsReachAll() {
         NftTable table = table(WEB);
         List<String> outside = table.chains().entrySet().stream()
                 .filter(chain -> chain.getKey().startsWith("out-"))

@@ -65,7 +65,7 @@ class NodeProberTest {
     }
 
     @Test
-    void aNodeThatStopsRespondingIsSilent() throws Exception {
+    void nodeThatStopsRespondingIsMarkedUnreachable() throws Exception {
         checks.ask(one("till", node.getLocalPort()));
         node.accept().close();
         crowd();
@@ -76,7 +76,7 @@ class NodeProberTest {
     }
 
     @Test
-    void aNodeThatIsNoLongerProbedIsNotSilent() throws Exception {
+    void nodeThatIsNoLongerProbedIsNotMarkedUnreachable() throws Exception {
         checks.ask(one("till", node.getLocalPort()));
         node.accept().close();
         crowd();

@@ -30,7 +30,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aNodeThatStopsRespondingIsSilentWithinAboutASecond() {
+    void nodeThatStopsRespondingIsMarkedUnreachableWithinAboutASecond() {
         askAndHear();
         long last = now;
 
@@ -56,7 +56,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aNodeThatRespondsIntermittentlyIsNotSilent() {
+    void nodeThatRespondsIntermittentlyIsNotMarkedUnreachable() {
         askAndHear();
         for (int i = 0; i < 20; i++) {
             askInVain(NodeReachability.MAX_UNANSWERED);
@@ -76,7 +76,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void nodeIsReachableAgainAfterItsAgentHasListenedForAWhile() {
+    void nodeIsReachableAgainAfterItsKubeletHasAcceptedProbesForAWhile() {
         askAndHear();
         askInVain(20);
         assertThat(check.isSilent()).isTrue();
@@ -86,7 +86,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aFirewallThatRejectsProbesDoesNotKeepANodeSilent() {
+    void firewallThatRejectsProbesDoesNotKeepANodeMarkedUnreachable() {
         check.answered(Answer.REFUSED, now, now, USUAL);
         askInVain(20);
         assertThat(check.isSilent()).isTrue();
@@ -95,7 +95,7 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aNodeWhoseKubeletRestartsIsNotSilent() {
+    void nodeWhoseKubeletRestartsIsNotMarkedUnreachable() {
         askAndHear();
         for (int i = 0; i < 20; i++) {
             ask();
@@ -105,14 +105,14 @@ class NodeReachabilityTest {
     }
 
     @Test
-    void aNodeThatHasNeverRespondedIsNotSilent() {
+    void nodeThatHasNeverRespondedIsNotMarkedUnreachable() {
         askInVain(20);
 
         assertThat(check.isSilent()).isFalse();
     }
 
     @Test
-    void aSilentNodeIsProbedAsOftenAsAReachableOne() {
+    void unreachableNodeIsProbedAsOftenAsAReachableOne() {
         askAndHear();
         askInVain(NodeReachability.MAX_UNANSWERED + 1);
 

@@ -183,7 +183,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void unreadableSourceRangeClosesTheLoadBalancer() {
+    void invalidSourceRangeBlocksTrafficToTheLoadBalancer() {
         Service service = new ServiceBuilder(WEB)
                 .editSpec()
                 .withLoadBalancerSourceRanges("10.0.0.0/8 }")

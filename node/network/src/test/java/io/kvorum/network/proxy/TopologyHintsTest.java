@@ -38,7 +38,7 @@ class TopologyHintsTest {
     }
 
     @Test
-    void allEndpointsAreUsedIfNoneIsNear() {
+    void allEndpointsAreUsedIfNoHintMatchesTheClient() {
         assertThat(near("c1", "c", inZone("a1", "a"), inZone("b1", "b"))).containsExactly("a1", "b1");
         assertThat(new TopologyHints("a2", Optional.empty()).of(List.of(inZone("a1", "a"), inZone("b1", "b"))))
                 .hasSize(2);

@@ -26,7 +26,10 @@ public record BalancerConfig(
      */
     public record Timeout(
             Duration connect, Duration firstAnswer, Duration lastAnswer, Duration checkEvery, Duration steady) {
-        /** Together with the check's timeout, these fail over within three seconds after a server loses power. */
+        /**
+         * Returns the default timeouts. Together with the health check's timeout, they cause a failover within three seconds after a
+         * server loses power.
+         */
         public static Timeout usual() {
             return new Timeout(
                     Duration.ofMillis(1200),

@@ -111,8 +111,8 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     /**
-     * Returns true if anything changed. A healthy server that is no longer listed keeps its connections and stays a last resort until it
-     * fails, because the servers' lists may differ briefly during membership changes.
+     * Updates the server list and returns true if anything changed. A healthy server that is no longer listed keeps its connections and
+     * stays a last resort until it fails, because the servers may briefly report different lists during membership changes.
      */
     private boolean follow(List<ServerAddress> servers) {
         List<Upstream> fresh = new ArrayList<>();

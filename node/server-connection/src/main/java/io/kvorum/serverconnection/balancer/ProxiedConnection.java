@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ProxiedConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxiedConnection.class);
-    /** In TLS, the client sends first. */
+    /** The timeout for the client's first bytes. In TLS, the client sends first. */
     private static final Duration FIRST_WORDS = Duration.ofSeconds(30);
 
     private static final int BUFFER_BYTES = 16 * 1024;

@@ -53,7 +53,7 @@ final class ServerList {
         }
     }
 
-    /** A failure is only a warning, because the list stays in memory until the process exits. */
+    /** Saves the server list. A failure is only logged as a warning, because the list stays in memory until the process exits. */
     void write(List<ServerAddress> addresses) {
         ObjectNode tree = JSON.createObjectNode().put("ServerURL", serverUrl);
         ArrayNode list = tree.putArray("ServerAddresses");

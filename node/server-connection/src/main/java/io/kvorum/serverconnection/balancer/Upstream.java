@@ -28,7 +28,10 @@ final class Upstream {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
-    /** One missed check is tolerated, because closing connections costs more than waiting a second. */
+    /**
+     * The number of failed checks after which a server counts as failed. One missed check is tolerated, because closing connections is
+     * more disruptive than waiting a second.
+     */
     private static final int FAILURES = 2;
 
     private final ServerAddress address;
@@ -58,7 +61,7 @@ final class Upstream {
         return address;
     }
 
-    /** Returns true if it is not in the server list: the configured address, or a server that was listed earlier. */
+    /** Returns true if this server is not in the server list: it is the configured address, or a server that was listed earlier. */
     boolean isLastResort() {
         return lastResort;
     }
@@ -75,7 +78,7 @@ final class Upstream {
         return standing;
     }
 
-    /** Returns true if it has just failed and the next check decides its state. */
+    /** Returns true if this server has just failed a check, so that the next check decides its state. */
     synchronized boolean isDoubted() {
         return failures > 0 && standing != Standing.FAILED;
     }
@@ -126,7 +129,9 @@ final class Upstream {
         };
     }
 
-    /** Returns false if the server has failed meanwhile; the connection then tries another one. */
+    /**
+     * Registers a connection to this server. Returns false if the server has failed meanwhile; the connection then tries another server.
+     */
     boolean admit(ProxiedConnection passage) {
         passages.add(passage);
         if (removed.getCount() == 0) {
@@ -140,7 +145,7 @@ final class Upstream {
         passages.remove(passage);
     }
 
-    /** Closes its connections, so that clients reconnect now instead of after minutes. */
+    /** Closes the connections to this server, so that clients reconnect now instead of after minutes. */
     private void cut() {
         passages.forEach(ProxiedConnection::close);
     }

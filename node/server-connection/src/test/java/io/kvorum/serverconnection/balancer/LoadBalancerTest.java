@@ -114,7 +114,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void theListSurvivesARestartAndTheLossOfTheConfiguredServer() throws Exception {
+    void serverListSurvivesARestartAndTheLossOfTheConfiguredServer() throws Exception {
         LoadBalancer before = balancer(one.url());
         before.servers(List.of(one.address(), two.address()));
         before.close();

@@ -33,7 +33,10 @@ public record EngineConfig(
         quotaBytes = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes;
     }
 
-    /** etcd's quota and request size. etcd's timeout is 5 s plus two elections; 10 s allows for slow disks. */
+    /**
+     * The defaults use etcd's quota and request size. The request timeout is 10 s to allow for slow disks; etcd's is 5 s plus two
+     * election timeouts.
+     */
     public static EngineConfig in(Path dataDirectory) {
         return new EngineConfig(
                 dataDirectory,

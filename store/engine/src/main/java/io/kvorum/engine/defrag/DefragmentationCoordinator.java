@@ -56,7 +56,10 @@ public final class DefragmentationCoordinator {
         }
     }
 
-    /** A member that runs an earlier release cannot report its health, so it blocks until the upgrade is complete. */
+    /**
+     * Returns the defragmentation state of a member. A member that runs an earlier release cannot report its health, so it blocks
+     * automatic defragmentation until it is upgraded.
+     */
     private State stateOf(MemberId member, long term, long minIndex) {
         try {
             Bytes answer = ask.apply(member, MemberDefragmenter.query(term, false));

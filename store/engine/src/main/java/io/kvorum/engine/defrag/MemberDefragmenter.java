@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class MemberDefragmenter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDefragmenter.class);
 
-    /** The two higher numbers identify other queries. Earlier releases treat it as a future revision and send an empty response. */
+    /**
+     * The number that identifies a defragmentation query; the two higher numbers identify other queries. Earlier releases treat this
+     * number as a future revision and send an empty response.
+     */
     private static final long QUERY = Long.MAX_VALUE - 2;
 
     private static final long MIN_FREE_BYTES = 64L << 20;
@@ -53,7 +56,7 @@ public final class MemberDefragmenter implements AutoCloseable {
             this.code = code;
         }
 
-        /** An unknown code, from a later release, blocks. */
+        /** Returns the state with this code. An unknown code, which comes from a later release, is treated as BLOCKING. */
         static State of(long code) {
             return Arrays.stream(values())
                     .filter(each -> each.code == code)
@@ -69,7 +72,7 @@ public final class MemberDefragmenter implements AutoCloseable {
         this.nextWarningNanos = nextAttemptNanos;
     }
 
-    /** Until this call, the member only reports its health. */
+    /** Enables automatic defragmentation of this member. Until this call, the member only reports its health. */
     public void enable() {
         isEnabled = true;
     }
@@ -97,7 +100,10 @@ public final class MemberDefragmenter implements AutoCloseable {
         return Optional.of(answer.toBytes());
     }
 
-    /** Rejects the delayed request of a former leader, because the new leader may have selected another member. */
+    /**
+     * Returns this member's state, and starts the defragmentation if it is requested and due. Rejects the delayed request of a former
+     * leader, because the new leader may have selected another member.
+     */
     private synchronized State handle(long term, boolean isStart) {
         newestTerm = Math.max(newestTerm, term);
         boolean isWorking = worker != null && worker.isAlive();

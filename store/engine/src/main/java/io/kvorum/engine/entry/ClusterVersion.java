@@ -19,19 +19,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The version of entries and apply rules that all members support. A member stops at an entry that it does not know, so a newer kind is
- * proposed only from the cluster version that introduced it. The leader raises the version through the log. Thread-safe.
+ * The version of the Raft entry formats and apply rules that all members support. A member stops at an entry that it cannot decode, so a
+ * new kind of entry is proposed only once the cluster has reached the version that introduced it. The leader raises the version through
+ * the Raft log. Thread-safe.
  */
 public final class ClusterVersion implements AutoCloseable {
     static final long FIRST = 1;
     public static final long ETCD_TXN_RULES = 2;
-    /** Also the first version that is recorded in the log. */
+    /** The version that adds checksums to entries. It is also the first version that is recorded in the log. */
     public static final long ENTRY_CHECKSUMS = 3;
 
     static final long SUPPORTED = ENTRY_CHECKSUMS;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVersion.class);
-    /** Version 1 treats it as a future revision and sends an empty response. Later versions send their version minus one. */
+    /**
+     * The number that identifies a version query. A member of version 1 treats this number as a future revision and sends an empty
+     * response. Later members respond with their version minus one.
+     */
     private static final long QUESTION = Long.MAX_VALUE;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -41,7 +45,10 @@ public final class ClusterVersion implements AutoCloseable {
     private final LongSupplier recorded;
     private final LongConsumer raise;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** The lowest version that a member reported. Versions 1 and 2 ignore the recorded one, and may run after it was raised. */
+    /**
+     * The lowest version that a member reported. Members of versions 1 and 2 ignore the version recorded in the log, so they may still
+     * run after that version was raised.
+     */
     private volatile long reported = FIRST;
 
     /**
@@ -73,7 +80,7 @@ public final class ClusterVersion implements AutoCloseable {
         }
     }
 
-    /** Returns empty for another type of query. */
+    /** Responds to a version query. Returns empty for another type of query. */
     public static Optional<Bytes> answer(Bytes question) {
         if (new ByteReader(question).number() != QUESTION) {
             return Optional.empty();
@@ -124,7 +131,9 @@ public final class ClusterVersion implements AutoCloseable {
         return Math.clamp(recorded.getAsLong(), FIRST, reported);
     }
 
-    /** Queries the members if the version is not recorded yet, which may take seconds. */
+    /**
+     * Returns true if all members support the version. If that version is not recorded yet, queries the members, which may take seconds.
+     */
     public boolean isSupportedByAll(long version) {
         try {
             return current() >= version || areAllAtLeast(version, others.get());

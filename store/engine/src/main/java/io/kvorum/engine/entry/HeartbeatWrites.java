@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognizes the periodic writes of an idle Kubernetes cluster, whose flush to the database file may be delayed for longer. */
 public final class HeartbeatWrites {
-    /** Kubelets and leader elections renew Leases, and kubelets repeat their Node's status. */
+    /** The key prefixes of the periodic writes: kubelets and leader elections renew Leases, and kubelets resend their Node's status. */
     private static final List<Bytes> PREFIXES =
             List.of(Bytes.utf8("/registry/leases/"), Bytes.utf8("/registry/minions/"));
 

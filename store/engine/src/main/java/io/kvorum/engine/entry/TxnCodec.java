@@ -37,7 +37,7 @@ final class TxnCodec {
 
     private TxnCodec() {}
 
-    /** An estimate from the puts, which make up nearly all of an entry. */
+    /** Estimates the encoded size of the transaction from its puts, which make up nearly all of an entry. */
     static int expectedBytes(Operation.Txn txn) {
         int bytes = 64 + 64 * txn.compares().size();
         for (Operation operation : txn.success()) {

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /** Forwards a follower's lease renewals to the leader outside the Raft log, so that no member writes them to disk. Thread-safe. */
 public final class ForwardedRenewals {
-    /** Earlier releases treat it as a future revision and send an empty response. */
+    /** The number that identifies a renewal query. Earlier releases treat this number as a future revision and send an empty response. */
     private static final long QUESTION = Long.MAX_VALUE - 1;
 
     private static final Bytes RENEWED = Bytes.utf8("renewed");
@@ -25,7 +25,10 @@ public final class ForwardedRenewals {
 
     private final Supplier<Leadership> leadership;
     private final BiFunction<MemberId, Bytes, Bytes> asking;
-    /** The leader handles only a few queries at a time; further renewals are batched through the log. */
+    /**
+     * Allows one forwarded renewal at a time, because the leader handles only a few concurrent queries. Further renewals are batched
+     * through the Raft log.
+     */
     private final Semaphore turn = new Semaphore(1);
 
     ForwardedRenewals(Supplier<Leadership> leadership, BiFunction<MemberId, Bytes, Bytes> asking) {
@@ -37,7 +40,10 @@ public final class ForwardedRenewals {
         return new ForwardedRenewals(log::leadership, (member, question) -> log.ask(member, question, TIMEOUT));
     }
 
-    /** Returns false if the leader did not confirm the renewal; it then has to go through the log. */
+    /**
+     * Asks the leader to renew the lease. Returns false if the leader did not confirm the renewal, which must then go through the Raft
+     * log.
+     */
     boolean renewAtLeader(LeaseId id) {
         Leadership now = leadership.get();
         MemberId leader = now.leader();
@@ -56,7 +62,7 @@ public final class ForwardedRenewals {
         }
     }
 
-    /** Returns empty for another type of query. */
+    /** Responds to a follower's renewal query. Returns empty for another type of query. */
     public static Optional<Bytes> answer(Bytes question, Predicate<LeaseId> renewInMemory) {
         var in = new ByteReader(question);
         return in.number() == QUESTION

@@ -22,14 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks lease deadlines. Every member keeps them, but only the leader, which receives the renewals, expires leases, under its fence. A
- * new leader gives each lease its full TTL, or the remainder at the last checkpoint, plus a grace period, so a leader change never
- * shortens a lease. Thread-safe.
+ * Tracks lease deadlines. Every member keeps the deadlines, but only the leader receives the renewals and expires leases; an expiry
+ * takes effect only in that leader's term. A new leader gives each lease its full TTL, or the TTL that remained at the last checkpoint,
+ * plus a grace period, so a leader change never shortens a lease. Thread-safe.
  */
 public final class LeaseExpiry implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final Duration TICK = Duration.ofMillis(250);
-    /** Longer than the election, during which leases could not be renewed. */
+    /**
+     * The minimum grace period that a new leader adds to each lease. It is longer than the election, during which leases could not be
+     * renewed.
+     */
     private static final Duration LEAST_AFTER_ELECTION = Duration.ofSeconds(2);
     /** As in etcd, the remaining TTL of a longer lease is checkpointed at this interval. */
     private static final Duration CHECKPOINT_EVERY = Duration.ofMinutes(5);
@@ -162,7 +165,7 @@ public final class LeaseExpiry implements AutoCloseable {
         });
     }
 
-    /** Handles an applied checkpoint. A follower that renews a lease also writes one. */
+    /** Updates the lease's deadline from an applied checkpoint. A follower that renews a lease through the log also writes a checkpoint. */
     public void checkpointed(Lease lease) {
         long left = lease.remainingSeconds() == 0 ? lease.ttlSeconds() : lease.remainingSeconds();
         start(lease, left, Duration.ZERO);
@@ -266,13 +269,16 @@ public final class LeaseExpiry implements AutoCloseable {
         parts.checkpoint().write(id, Math.max(1, left), now);
     }
 
-    /** A failed action is retried at the next tick, if this member is still the leader. */
+    /**
+     * Runs an action for the lease on a new virtual thread. A failed action is retried at the next tick, if this member is still the
+     * leader.
+     */
     private Thread act(LeaseId id, Runnable act) {
         return Thread.ofVirtual().name("lease-act").start(() -> {
             try {
                 act.run();
             } catch (StoreException.LeaseNotFound e) {
-                // It was revoked while this member was listing the leases.
+                // The lease was revoked while this member was listing the leases.
                 revoked(id);
             } catch (StoreException e) {
                 log.atDebug()

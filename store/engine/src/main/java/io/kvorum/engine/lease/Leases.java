@@ -50,7 +50,10 @@ public final class Leases {
         this.leastSeconds = leastSeconds(log.electionTimeout());
     }
 
-    /** As in etcd: 1.5 election timeouts, rounded up, so that there is time to renew after a leader change. */
+    /**
+     * Returns the minimum lease TTL. As in etcd, it is 1.5 election timeouts, rounded up, so that there is time to renew after a leader
+     * change.
+     */
     private static long leastSeconds(Duration electionTimeout) {
         long millis = electionTimeout.toMillis() * 3 / 2;
         return Math.max(LEAST_SECONDS, Math.ceilDiv(millis, 1000));
@@ -70,8 +73,8 @@ public final class Leases {
     }
 
     /**
-     * Renews the lease. The leader does so in memory and confirms its leadership, because a new leader would already be counting from
-     * its election. A follower forwards the renewal, and uses the log if that fails.
+     * Renews the lease. The leader renews it in memory and then confirms that it is still the leader, because a new leader would count
+     * the TTL from its own election. A follower forwards the renewal to the leader, and uses the Raft log if forwarding fails.
      *
      * @return the full TTL
      * @throws StoreException.LeaseNotFound if the lease does not exist or has expired
@@ -92,7 +95,7 @@ public final class Leases {
         return lease.ttlSeconds();
     }
 
-    /** Renews a lease for a follower. Returns false if that needs the log. */
+    /** Renews a lease in memory on behalf of a follower. Returns false if the renewal must go through the Raft log instead. */
     public boolean renewInMemory(LeaseId id) {
         Lease lease = currentReplica.get().lease(id);
         Fence fence = clock.fence();

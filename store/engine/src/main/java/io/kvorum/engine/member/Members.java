@@ -82,7 +82,10 @@ public final class Members {
         return new MemberRecord(member.id().value(), "", List.of(url), List.of());
     }
 
-    /** Deletes the records of other members after a reset, because they would add those members again. */
+    /**
+     * Deletes the records of the other members after a reset to a single-member cluster, because leftover records would cause those
+     * members to be added again.
+     */
     public void forgetOthers() {
         for (MemberRecord record : currentReplica.get().mvcc().members()) {
             if (record.id() != log.self().value()) {
@@ -144,8 +147,8 @@ public final class Members {
     }
 
     /**
-     * Waits until a member is a voter in this member's log, and returns false on timeout. A joining member calls it for itself, because
-     * its store is empty before that.
+     * Waits until a member is a voter according to this member's log, and returns false on timeout. A joining member calls this method
+     * with its own ID, because its store is empty until it becomes a voter.
      */
     public boolean awaitVote(MemberId id, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
@@ -177,8 +180,8 @@ public final class Members {
     }
 
     /**
-     * Deletes the member's record first. A failure then leaves a member without a name, which can be removed again, whereas a leftover
-     * record would add a member that awaits promotion again.
+     * Removes a member, and deletes its record first. A failure in between leaves a member without a name, whose removal can be retried.
+     * In the opposite order, the leftover record of a member that awaits promotion would cause that member to be added again.
      */
     public void remove(MemberId id) {
         member(id);

@@ -43,7 +43,10 @@ final class PeerUrls {
         }
     }
 
-    /** Does not use the URI's host, which rejects names with underscores. */
+    /**
+     * Parses the address from the URL's authority. Does not use the host that the URI class parses, because that class rejects names
+     * with underscores.
+     */
     private static InetSocketAddress address(String url, @Nullable String authority) {
         int colon = authority == null ? -1 : authority.lastIndexOf(':');
         if (authority == null || colon < 1 || authority.endsWith("]")) {

@@ -3,8 +3,8 @@ package io.kvorum.engine.request;
 import io.kvorum.mvcc.Command;
 
 /**
- * The auth revision at which a caller was authorized. If it changes before the write is committed, the write has no effect and the
- * caller must be authorized again.
+ * The auth revision at which a caller was authorized. If the auth revision changes before the write is committed, the write has no
+ * effect and the caller must be authorized again.
  *
  * @param authRevision 0 for callers that are exempt from authorization
  */

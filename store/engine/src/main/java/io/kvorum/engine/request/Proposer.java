@@ -54,7 +54,8 @@ public final class Proposer {
     }
 
     /**
-     * Does not block. The future completes, possibly with a {@link StoreException}, on a thread of the log, which must not be blocked.
+     * Proposes a command without blocking. The future completes, possibly with a {@link StoreException}, on a thread of the Raft log;
+     * callbacks must not block that thread.
      *
      * @throws StoreException if the command is rejected immediately
      */
@@ -107,7 +108,7 @@ public final class Proposer {
             waiter.close();
             throw e;
         }
-        // A stop between the check above and the registration would miss this waiter.
+        // If the store stopped between the check above and the registration, this waiter was not notified.
         parts.health().stopReason().ifPresent(reason -> parts.waiters().answer(id, new ProposalResult.Lost(reason)));
         return waiter;
     }

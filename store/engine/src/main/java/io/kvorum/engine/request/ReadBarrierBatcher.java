@@ -94,7 +94,7 @@ public final class ReadBarrierBatcher {
         return mine;
     }
 
-    /** Returns empty on timeout. */
+    /** Waits for the outcome of a round. Returns empty on timeout. */
     private Optional<Outcome> outcome(CompletableFuture<Outcome> mine, Duration timeout) {
         try {
             return Optional.of(timer.await(mine, timeout));
@@ -116,7 +116,7 @@ public final class ReadBarrierBatcher {
         }
     }
 
-    /** Starts the gathering round and returns it; null if it has no readers. */
+    /** Starts the round that has been collecting readers and returns its future; returns null if no reader has joined that round. */
     private synchronized @Nullable CompletableFuture<Outcome> begin() {
         CompletableFuture<Outcome> round = gathering;
         if (isEmpty) {

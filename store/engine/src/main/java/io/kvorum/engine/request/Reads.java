@@ -63,7 +63,7 @@ public final class Reads {
         }
     }
 
-    /** Empty if a compaction or a new replica invalidated the read, which is then retried. */
+    /** Attempts one read. Returns empty if a compaction or a replacement of the replica invalidated the read; the caller then retries. */
     private <A> Optional<Read<A>> tryToRead(Revision asked, Look<A> look) {
         health.rejectReadsIfStopped();
         Replica replica = currentReplica.get();

@@ -149,7 +149,7 @@ public final class CurrentReplica implements AutoCloseable {
         try {
             old = replica.defragment(fresh, data.library(), config, data::choose);
         } catch (RuntimeException e) {
-            // A partial copy can fill the disk. It must stay if the next start would open it.
+            // Delete a partial copy, which can fill the disk, unless the next start would open that copy.
             if (data.isChosen(before)) {
                 discard(fresh);
             }

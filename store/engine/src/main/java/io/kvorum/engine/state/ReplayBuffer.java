@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
  */
 final class ReplayBuffer {
     private static final long MAX_BYTES = 128 << 20;
-    /** This many writes may remain for the final step, which blocks writers. */
+    /** The number of buffered writes that may be left for the final replay step, which blocks writers. */
     private static final int FEW = 16;
 
     private final ArrayDeque<Missed> waiting = new ArrayDeque<>();

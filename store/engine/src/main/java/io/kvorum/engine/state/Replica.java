@@ -42,10 +42,13 @@ public final class Replica implements AutoCloseable {
     private static final List<String> TABLES =
             Arrays.stream(Table.values()).map(Table::text).toList();
 
-    /** Generous, because address space is cheap and the file may exceed its quota while readers prevent the reuse of free pages. */
+    /**
+     * The minimum size of the memory map. It is large, because address space is cheap and the file may exceed its quota while readers
+     * prevent the reuse of free pages.
+     */
     private static final long LEAST_MAP_BYTES = 1L << 30;
 
-    /** Some CPUs have only 512 GiB of address space. */
+    /** The maximum size of the memory map, because some CPUs have only 512 GiB of address space. */
     private static final long MAX_MAP_BYTES = 1L << 37;
 
     private volatile Path directory;
@@ -115,7 +118,10 @@ public final class Replica implements AutoCloseable {
         return Math.max(byQuota, fileBytes + LEAST_MAP_BYTES);
     }
 
-    /** The log position of the copy in a directory. Reads the whole copy, so that corrupt data is never sent. */
+    /**
+     * Returns the log position of the state copy in a directory. Reads the whole copy, so that corrupt data is never sent to another
+     * member.
+     */
     LogPosition positionOf(Path copy, Path library, EngineConfig config) {
         try (Backend opened = openBackend(copy, library, config)) {
             opened.whenDamaged(damaged);
@@ -184,7 +190,7 @@ public final class Replica implements AutoCloseable {
             return mvcc.hasToSweep();
         }
 
-        /** Returns true if there are changes to flush. */
+        /** Deletes a bounded amount of compacted history. Returns true if there are changes to flush. */
         public boolean sweep(int maxEntries) {
             try (LayeredState state = state()) {
                 Changes changes = new Changes(state);
@@ -274,8 +280,8 @@ public final class Replica implements AutoCloseable {
         onDisk(() -> {
             writes.finish(copy);
             chosen.accept(fresh);
-            // Takes the write lock, because its holder has a view of the old file that must end before that file is
-            // closed.
+            // Takes the write lock, because the lock holder has a view of the old file, and that view must be closed
+            // before the file is.
             write(holder -> {
                 backend = copy;
                 directory = fresh;
@@ -357,7 +363,7 @@ public final class Replica implements AutoCloseable {
         return directory;
     }
 
-    /** Includes everything applied so far. */
+    /** Copies the database to the target. The copy includes everything applied so far. */
     void copyTo(Path target) {
         flush();
         backend.copyTo(target);
@@ -367,12 +373,12 @@ public final class Replica implements AutoCloseable {
         return backend.sizeBytes();
     }
 
-    /** Includes the unflushed changes. */
+    /** Returns the size of the data in use, including the unflushed changes. */
     public long sizeInUseBytes() {
         return backend.sizeInUseBytes() + layers.bytes();
     }
 
-    /** Discards the unflushed changes. */
+    /** Closes the replica and discards the unflushed changes. */
     @Override
     public void close() {
         onDisk(() -> write(holder -> backend.close()));

@@ -22,7 +22,7 @@ public final class RestoredKeys {
      */
     public static long read(Path dataDirectory, Consumer<KeyValue> visitor) {
         EngineConfig config = EngineConfig.in(dataDirectory);
-        // The read that finds corruption also throws it, so no listener is needed.
+        // A read that finds corruption throws an exception, so no listener is needed.
         try (var current = new CurrentReplica(config, _ -> {})) {
             Replica replica = current.get();
             KeyRange rest = KeyRange.all();

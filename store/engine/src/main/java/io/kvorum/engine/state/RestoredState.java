@@ -18,7 +18,10 @@ import java.util.Arrays;
 public final class RestoredState implements AutoCloseable {
     private static final long BYTES_A_BATCH = 8 << 20;
     private static final long LEAST_MAP_BYTES = 1L << 30;
-    /** Map bytes per byte of content: appending leaves pages half full at worst, and old pages cannot be reused until the next batch. */
+    /**
+     * The size of the memory map per byte of content: appending leaves pages half full at worst, and old pages cannot be reused until
+     * the next batch.
+     */
     private static final int MAP_BYTES_A_BYTE = 4;
 
     private final Backend backend;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 public final class SpareSpace {
     /** The kubelet's default eviction threshold. */
     private static final int RESERVED_PERCENT = 5;
-    /** Covers the writes that arrive during the work. */
+    /** The disk space reserved for writes that arrive while the optional work runs. */
     private static final long RESERVED_BYTES = 256L << 20;
 
     private SpareSpace() {}

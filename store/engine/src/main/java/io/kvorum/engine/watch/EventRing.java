@@ -21,7 +21,7 @@ final class EventRing {
         this.first = newest.value() + 1;
     }
 
-    /** Clears the ring. The next page is the one after the revision. */
+    /** Clears the ring. The next revision to be added is the one after {@code newest}. */
     void restart(Revision newest) {
         pages = new @Nullable RevisionEvents[256];
         first = newest.value() + 1;

@@ -21,7 +21,9 @@ public final class WatchGroup<T> implements Watches<T> {
     /** The number of ready watches that are drained at a time, because draining blocks publishing. */
     private static final int TAKEN_AT_ONCE = 64;
 
-    /** Limits the number of queued events, not their size. Beyond it, watches read the events from the history instead. */
+    /**
+     * The maximum number of queued events, regardless of their size. Above this limit, watches read the events from the history instead.
+     */
     private static final int MAX_WAITING_EVENTS = 100_000;
 
     private final WatchHub hub;
@@ -43,7 +45,7 @@ public final class WatchGroup<T> implements Watches<T> {
         this.signal = hub.lock().newCondition();
     }
 
-    /** An update taken from a watch or, without one, a watch that must read history itself. */
+    /** An update that was taken from a watch. If the update is absent, the watch is lagging and must read the history itself. */
     private record Taken<T>(WatchGroup<T>.Place place, Optional<WatchUpdate<T>> news) {}
 
     /** The queue entry of one watch, which is queued at most once. */
@@ -76,7 +78,7 @@ public final class WatchGroup<T> implements Watches<T> {
             waitingEvents += events;
         }
 
-        /** Requires the hub's lock. */
+        /** Takes this watch's pending update for the reader, or schedules a history read if the watch lags. Requires the hub's lock. */
         private void takeTurn() {
             isReady = false;
             if (watcher.isClosed()) {
@@ -176,7 +178,7 @@ public final class WatchGroup<T> implements Watches<T> {
         return Optional.empty();
     }
 
-    /** Returns true if a watch was ready before the deadline. */
+    /** Waits for ready watches and takes their updates. Returns true if a watch was ready before the deadline. */
     private boolean takeTurns(long deadline) throws InterruptedException {
         hub.lock().lock();
         try {

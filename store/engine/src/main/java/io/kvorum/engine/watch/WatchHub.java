@@ -11,8 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Delivers new revisions to watchers. The applying thread publishes, and each watcher's reader consumes. A synced watcher receives its
- * matching events; a lagging one reads the ring or the disk at its own pace. The hub never waits for a watcher.
+ * Delivers new revisions to watchers. The applying thread publishes revisions, and each watcher's reading thread consumes them. A synced
+ * watcher receives its matching events; a lagging watcher reads at its own pace from the in-memory ring of recent events or from disk.
+ * The hub never waits for a watcher.
  */
 public final class WatchHub {
     /** The number of revisions in the ring that a lagging watcher scans at a time. */
@@ -97,7 +98,7 @@ public final class WatchHub {
         }
     }
 
-    /** Returns the pages starting at the revision, or empty if that revision is no longer in memory. */
+    /** Returns the events of each revision, starting at the given one, or empty if that revision is no longer in memory. */
     Optional<List<RevisionEvents>> recent(long from) {
         lock.lock();
         try {
@@ -111,7 +112,7 @@ public final class WatchHub {
         return lock;
     }
 
-    /** Requires the lock. */
+    /** Returns the newest revision. Requires the hub's lock. */
     Revision newest() {
         return newest;
     }

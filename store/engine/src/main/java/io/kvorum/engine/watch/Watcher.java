@@ -68,7 +68,7 @@ final class Watcher {
     }
 
     /**
-     * Called by the hub with its lock held.
+     * Passes an event to this watch. Called by the hub with its lock held.
      *
      * @param bare the event without the previous key-value
      */
@@ -109,7 +109,7 @@ final class Watcher {
         inbox.ring();
     }
 
-    /** Called by the hub with its lock held. */
+    /** Wakes the watch's reader. Called by the hub with its lock held. */
     void wake() {
         inbox.ring();
     }
@@ -160,8 +160,8 @@ final class Watcher {
     }
 
     /**
-     * A watch that starts at a future revision reports no progress until the replica reaches it, as in etcd. Progress below its start
-     * would move the client backwards.
+     * Returns true if a progress notification is due. As in etcd, a watch that starts at a future revision reports no progress until the
+     * replica reaches that revision, because an earlier revision would move the client backwards.
      */
     private boolean owesProgress(Revision upTo) {
         return wantsProgress && !upTo.isBefore(reported);

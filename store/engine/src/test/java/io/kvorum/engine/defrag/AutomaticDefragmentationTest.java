@@ -60,7 +60,7 @@ class AutomaticDefragmentationTest {
     }
 
     @Test
-    void nothingStartsWhileTheClusterIsDegraded() {
+    void noDefragmentationStartsWhileTheClusterIsDegraded() {
         third.isReachable = false;
         assertThat(round()).containsOnly(0L);
         third.isReachable = true;
@@ -80,7 +80,7 @@ class AutomaticDefragmentationTest {
     }
 
     @Test
-    void fileNeedsMuchFreeSpaceAndDiskSpaceForACopy() {
+    void defragmentationRequiresEnoughReclaimableSpaceAndDiskSpaceForACopy() {
         first.usage = new DatabaseFile.Usage(60 * MIB, MIB, 500 * MIB, false);
         second.usage = new DatabaseFile.Usage(300 * MIB, 160 * MIB, 500 * MIB, false);
         third.usage = new DatabaseFile.Usage(300 * MIB, 100 * MIB, 99 * MIB, false);
@@ -115,7 +115,7 @@ class AutomaticDefragmentationTest {
     }
 
     @Test
-    void queryDiffersFromTheOtherQueriesBetweenMembers() {
+    void defragmentationQueryIsNotMistakenForAVersionQueryOrALeaseRenewal() {
         Bytes query = MemberDefragmenter.query(1, false);
 
         assertThat(ClusterVersion.answer(query)).isEmpty();

@@ -84,7 +84,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void entriesHaveChecksumsFromTheRaiseOnAndTheVersionSurvivesARestart() {
+    void entriesHaveChecksumsOnceTheVersionIsRaisedAndTheVersionSurvivesARestart() {
         var log = new SimulatedLog(1);
         try (TestStore script = TestStore.on(EngineConfig.in(directory), log)) {
             script.put("a", "1");

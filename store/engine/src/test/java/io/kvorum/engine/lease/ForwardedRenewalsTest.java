@@ -32,7 +32,7 @@ class ForwardedRenewalsTest {
     }
 
     @Test
-    void leaderRenewsWithoutAnEntryWhileItLeads() {
+    void currentLeaderRenewsALeaseWithoutALogEntry() {
         var log = new SimulatedLog(1);
         var nanos = new AtomicLong();
         try (EmbeddedStore leader =

@@ -136,7 +136,7 @@ class LeasesTest {
     }
 
     @Test
-    void deposedLeaderThatHasNotNoticedRenewsThroughTheLog() {
+    void leaderThatIsUnawareOfLosingLeadershipRenewsLeasesThroughTheLog() {
         store.close();
         store = EmbeddedStore.open(EngineConfig.in(directory), losingItsLead(), InstantSource.system(), time::get);
         store.leases().grant(LEASE, 30, AuthCheck.ANYONE);

@@ -49,7 +49,7 @@ public interface DiskFullListener {
         }
     }
 
-    /** The JDK reports a full disk only through the operating system's message. */
+    /** Returns true if the failure means that the disk is full. The JDK reports a full disk only through the operating system's message. */
     static boolean isShortage(IOException failure) {
         String text = String.valueOf(failure.getMessage());
         return text.contains("No space left on device") || text.contains("Disk quota exceeded");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LogRecord(StoredEntry entry, long batch, int place) {
     static final int HEADER = 40;
-    /** Far above the largest accepted entry, so a greater length can only be corruption. */
+    /** The maximum payload length. It is far above the largest accepted entry, so a greater length can only be corruption. */
     static final int LARGEST_PAYLOAD = 256 << 20;
 
     static int sizeOf(int payloadLength) {

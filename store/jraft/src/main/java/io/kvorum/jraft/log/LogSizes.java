@@ -3,8 +3,8 @@ package io.kvorum.jraft.log;
 /**
  * The sizes of the log files.
  *
- * @param segmentBytes a segment of this size gets no further batch; only whole segments can be deleted
- * @param preallocateBytes zeros written in advance, so that most syncs need not update the file's size and block list
+ * @param segmentBytes the size at which a segment accepts no further batch; only whole segments can be deleted
+ * @param preallocateBytes the number of zero bytes written in advance, so that most syncs need not update the file's size and block list
  */
 public record LogSizes(int segmentBytes, int preallocateBytes) {
     /** 8 MiB: about one snapshot interval of typical objects, so that truncating the log frees disk space. */

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first 40 bytes of a segment.
  *
- * @param birth taken from the same counter as the batch numbers, so a newer segment has a larger value
- * @param voidsEarlier whether all segments with a smaller birth are obsolete, even if a crash left them on disk
+ * @param birth the segment's creation number, taken from the same counter as the batch numbers, so a newer segment has a larger value
+ * @param voidsEarlier whether all segments with a smaller creation number are obsolete, even if a crash left them on disk
  */
 record SegmentHeader(long firstIndex, long birth, boolean voidsEarlier) {
     static final int SIZE = 40;

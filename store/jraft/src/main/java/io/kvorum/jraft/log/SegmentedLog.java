@@ -123,7 +123,7 @@ public final class SegmentedLog implements Closeable {
             return entry;
         } catch (ClosedChannelException e) {
             if (place(index) == null) {
-                return null; // truncated since
+                return null; // the entry was truncated concurrently
             }
             throw new UncheckedIOException(
                     "could not read entry %d of the Raft log in %s".formatted(index, directory), e);

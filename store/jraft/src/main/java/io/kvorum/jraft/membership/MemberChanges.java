@@ -28,14 +28,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts membership changes and queries on any member. The leader runs them, and other members forward them with retries, since each is
- * idempotent. Thread-safe; calls block.
+ * Accepts membership changes and queries on any member. The leader runs the requests. Other members forward them to the leader and retry
+ * on failure, which is safe because each request is idempotent. Thread-safe; calls block.
  */
 public final class MemberChanges {
     /** The limit on pending changes that were forwarded to this member. Further senders must retry. */
     private static final int MAX_HANDED_ON = 64;
 
-    /** Added to the sender's timeout, so that the leader's own error arrives. */
+    /** The time added to the sender's timeout, so that the leader's own error response arrives before the sender times out. */
     private static final Duration GRACE = Duration.ofMillis(200);
 
     /** After this time without a response, the request is resent to the leader or its successor. */

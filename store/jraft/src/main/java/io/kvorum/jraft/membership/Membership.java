@@ -86,7 +86,10 @@ public final class Membership {
                 new IllegalArgumentException("there is no member %s; add it as a learner first".formatted(id)));
     }
 
-    /** JRaft promotes a learner in two steps. A crash between them leaves a non-member, which is added again as a learner. */
+    /**
+     * Promotes a learner to a voter. JRaft does this in two steps; after a crash between them, the member is absent from the
+     * configuration and is added again as a learner.
+     */
     void promote(MemberId id, Deadline deadline) {
         Member member = known(id);
         if (!member.isLearner()) {
@@ -200,7 +203,7 @@ public final class Membership {
         return node.transferLeadershipTo(PeerId.ANY_PEER).isOk();
     }
 
-    /** Retries, because a newly elected member is still busy with the first entry of its term. */
+    /** Makes this member the only voter. Retries, because a newly elected leader is still busy with the first entry of its term. */
     public void resetToSelf(PeerId self, Deadline deadline) {
         while (true) {
             Status status = node.resetPeers(new Configuration(List.of(self)));
@@ -256,8 +259,9 @@ public final class Membership {
     }
 
     /**
-     * JRaft checks whether a new voter has caught up only when entries are acknowledged, and misses an acknowledgement from before the
-     * check started. Without further entries it would wait forever.
+     * Waits for a membership change to finish, and proposes empty entries meanwhile. JRaft checks whether a new voter has caught up only
+     * when entries are acknowledged, and misses an acknowledgement that arrived before the check started. Without further entries, JRaft
+     * would wait forever.
      */
     private Status await(CompletableFuture<Status> ended, Deadline deadline)
             throws InterruptedException, ExecutionException, TimeoutException {

@@ -42,8 +42,8 @@ public final class PeerDiscovery {
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     /**
-     * A learner is briefly not a member during its promotion, and for longer if the leader fails then. A voter is absent only if it was
-     * removed.
+     * The time for which a learner may be absent from the configuration before it considers itself removed. A learner is briefly absent
+     * during its promotion, and for longer if the leader fails during the promotion. A voter is absent only if it was removed.
      */
     private static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(15);
 
@@ -56,7 +56,7 @@ public final class PeerDiscovery {
     private final Executor executor;
     private final ScheduledExecutorService timers;
     private final Runnable removed;
-    /** The time since which this learner appears not to be a member; otherwise 0. */
+    /** The time since which this learner appears to be absent from the configuration; 0 if it is not absent. */
     private final AtomicLong strangerSince = new AtomicLong();
 
     private volatile @Nullable PeerClient client;
@@ -230,11 +230,15 @@ public final class PeerDiscovery {
         }
     }
 
-    /** @param applied the index that determines the member's former role; entries that promote it may just be arriving */
+    /**
+     * Handles this member's absence from the configuration: a voter is treated as removed immediately, and a learner after a timeout.
+     *
+     * @param applied the log index at which this member's former role is looked up; later entries that promote it may still be arriving
+     */
     private void isStranger(long applied) {
         Optional<Member> before = memberships.lastSeen(self.id(), applied);
         if (before.isEmpty() || stopped) {
-            return; // it is still being added
+            return; // this member is still being added
         }
         boolean hasVoted = !before.get().isLearner();
         long now = System.nanoTime();

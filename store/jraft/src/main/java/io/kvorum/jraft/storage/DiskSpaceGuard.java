@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles a full disk: appends wait for free space, and the member rejects proposals and gives up leadership. A small reserve is kept
- * for writing the vote, because JRaft would otherwise stop permanently. Thread-safe.
+ * Handles a full disk: appends wait for free space, and the member rejects proposals and gives up leadership. A small amount of space is
+ * reserved for the Raft vote, because JRaft stops permanently if it cannot write the vote. Thread-safe.
  */
 public final class DiskSpaceGuard implements DiskFullListener {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);

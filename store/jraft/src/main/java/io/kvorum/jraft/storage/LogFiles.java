@@ -31,10 +31,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogFiles implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
-    /** The same threshold as etcd's. A shorter stall can already cause an election. */
+    /** The duration above which a disk write counts as slow, as in etcd. A shorter stall can already cause an election. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    /** JRaft reads an entry after releasing the lock under which it checked the index, and stops if the entry is missing. */
+    /**
+     * The delay before entries are truncated. JRaft reads an entry after releasing the lock under which it checked the index, and stops
+     * if the entry is missing.
+     */
     private static final Duration TRUNCATION_DELAY = Duration.ofSeconds(5);
 
     private final Path directory;
@@ -63,7 +66,7 @@ public final class LogFiles implements LogStorage {
         this.failed = failed;
     }
 
-    /** Reads the files. Runs before JRaft starts, because they may contain this member's name. */
+    /** Reads the log files. Runs before JRaft starts, because the files may contain this member's name in the Raft configuration. */
     public void open() {
         log = SegmentedLog.open(
                 directory,

@@ -7,15 +7,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides when to take a snapshot mark. Each mark truncates the log up to the previous one, so the log holds one to two intervals. A
- * leader postpones the mark while a follower still needs the entries that it would remove. Thread-safe.
+ * Decides when to take a Raft snapshot, which is only a marker of a log position. Each snapshot truncates the log up to the previous
+ * one, so the log holds the entries of one to two snapshot intervals. A leader postpones the snapshot while a follower still needs the
+ * entries that would be truncated. Thread-safe.
  */
 public final class LogRetention {
     static final long INTERVAL_BYTES = 64L << 20;
     static final long MAX_POSTPONED_BYTES = 256L << 20;
     private static final long MAX_POSTPONED_ENTRIES = 500_000;
 
-    /** Gives a silent follower 30 s with the default interval of 10,000 entries, which covers a restart. */
+    /**
+     * The time, per entry of the snapshot interval, for which entries are kept for a follower that does not respond. With the default
+     * interval of 10,000 entries this is 30 s, which covers a restart.
+     */
     private static final Duration SILENCE_PER_ENTRY = Duration.ofMillis(3);
 
     private static final Duration CONNECTED_SILENCE = Duration.ofSeconds(10);
@@ -33,7 +37,11 @@ public final class LogRetention {
         this.freeDiskBytes = freeDiskBytes;
     }
 
-    /** @param passedBytes of all entries that this process has applied */
+    /**
+     * Records that a snapshot was taken at the index.
+     *
+     * @param passedBytes the total size of all entries that this process has applied
+     */
     public synchronized void marked(long index, long passedBytes) {
         markIndex = Math.max(markIndex, index);
         markBytes = Math.max(markBytes, passedBytes);

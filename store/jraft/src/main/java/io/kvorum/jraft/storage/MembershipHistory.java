@@ -49,8 +49,9 @@ public final class MembershipHistory {
     }
 
     /**
-     * The member as listed in the newest configuration at or before the index that contains it; empty if none does. Later configurations
-     * may still be reverted, and may arrive between two calls.
+     * Returns the member as listed in the newest configuration that contains it, considering only configurations at or before the index;
+     * empty if there is no such configuration. Later configurations are ignored, because they may still be reverted and may arrive
+     * between two calls.
      */
     public synchronized Optional<Member> lastSeen(MemberId id, long index) {
         for (List<Member> members : byIndex.headMap(index, true).descendingMap().values()) {

@@ -25,9 +25,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's snapshot storage. The state machine persists its own state, so a local snapshot is only a mark that allows truncating the log.
- * The state is copied when a member needs it ({@link OutgoingState}). That copy may be newer than the mark, and the member that loads it
- * skips the entries that it already has. Called by JRaft's threads.
+ * JRaft's snapshot storage. The state machine persists its own state, so a local snapshot is only a marker that allows truncating the
+ * log. The state is copied only when another member needs it ({@link OutgoingState}). That copy may be newer than the marker, so the
+ * member that loads the copy skips the entries that the copy already includes. Called by JRaft's threads.
  */
 public final class SnapshotDirectory extends LocalSnapshotStorage {
     private final RaftOptions options;
@@ -53,7 +53,7 @@ public final class SnapshotDirectory extends LocalSnapshotStorage {
         return files.init(null) ? files : null;
     }
 
-    /** Must not block. */
+    /** Starts downloading the leader's snapshot. Must not block. */
     @Override
     public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions how) {
         var client = (PeerClient) ((AbstractClientService) how.getRaftClientService()).getRpcClient();

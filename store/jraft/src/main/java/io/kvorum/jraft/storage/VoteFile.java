@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The synced file with the Raft term and vote, in JRaft's format plus a checksum. JRaft's own storage stops the member permanently when
- * a write fails. This one returns false, so that JRaft neither votes nor leads, and retries. JRaft calls it with its lock held; retries
- * run on another thread.
+ * a write fails. This class instead returns false, so that JRaft neither votes nor leads, and retries the write on another thread. JRaft
+ * calls this class with its lock held.
  */
 final class VoteFile implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
@@ -85,7 +85,9 @@ final class VoteFile implements RaftMetaStorage {
         return setTermAndVotedFor(term, now);
     }
 
-    /** A value that could not be written stays pending: storing a vote that was never sent is harmless. */
+    /**
+     * Stores the term and vote. If the write fails, the values stay pending for a retry: storing a vote that was never sent is harmless.
+     */
     @Override
     public synchronized boolean setTermAndVotedFor(long nowTerm, PeerId nowVotedFor) {
         term = nowTerm;

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class PriorityThreads {
     private static final Logger LOG = LoggerFactory.getLogger(PriorityThreads.class);
 
-    /** Such a thread gets ten times the CPU time of an ordinary one, and runs as soon as it wakes up. */
+    /** A thread with this nice value gets ten times the CPU time of an ordinary thread, and runs as soon as it wakes up. */
     static final int NICENESS = -10;
 
     /** The {@code which} argument of setpriority. On Linux, the ID then names a thread. */

@@ -5,7 +5,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Runs an action once a number has not changed for a while. Each {@link #begin} causes one run. Thread-safe. */
+/**
+ * Runs an action once an observed number has stayed unchanged for a given time. Each call of {@link #begin} causes one run. Thread-safe.
+ */
 public final class Debouncer {
     private final ScheduledExecutorService timers;
     private final Duration rest;

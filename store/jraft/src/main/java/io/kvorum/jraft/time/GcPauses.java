@@ -42,7 +42,10 @@ public final class GcPauses {
         return new Totals(0, 0);
     }
 
-    /** The longest pause of the last minute, or else the last one, which predicts the duration of the next. */
+    /**
+     * Returns the expected duration of the next pause: the longest pause of the last minute or, if that minute had none, the most recent
+     * pause.
+     */
     public synchronized Duration expected() {
         Totals now = totals.get();
         long nowNanos = nanoTime.getAsLong();

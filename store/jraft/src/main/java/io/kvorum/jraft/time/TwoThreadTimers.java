@@ -73,7 +73,7 @@ public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler
         return timeout;
     }
 
-    /** The timers are shared, and the caller has already cancelled its own tasks. */
+    /** Does nothing: the timers are shared, and the caller has already cancelled its own tasks. */
     @Override
     public Set<Timeout> stop() {
         return Set.of();

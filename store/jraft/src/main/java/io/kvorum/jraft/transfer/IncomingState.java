@@ -26,7 +26,7 @@ public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
     private static final String UNCHECKED = "unchecked";
 
-    /** One large sync at the end would stall other writers of the disk. */
+    /** The number of downloaded bytes between two syncs. One large sync at the end would stall other writers of the disk. */
     private static final long SYNC_EVERY_BYTES = 16 << 20;
 
     /** Waits for disk space. */
@@ -72,7 +72,7 @@ public final class IncomingState {
             return files;
         } catch (IOException e) {
             if (DiskFullListener.isShortage(e)) {
-                Directories.delete(directory); // the log needs the space more
+                Directories.delete(directory); // the Raft log has priority for the disk space
             }
             throw e;
         } finally {
@@ -81,7 +81,10 @@ public final class IncomingState {
         }
     }
 
-    /** Names each file by its content and deletes all others. Earlier releases send no checksum, so their files are never resumed. */
+    /**
+     * Names each download file after its content, and deletes all other files. Earlier releases send no checksum, so downloads from them
+     * are never resumed.
+     */
     private Map<String, Path> prepare(LocalSnapshotMetaTable listing) throws IOException {
         Files.createDirectories(directory);
         Map<String, Path> files = new TreeMap<>();

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open snapshot that can be sent. Only a sender requests its URI, with JRaft's locks held, so that call must not block. JRaft closes
- * it when the transfer finishes. Not thread-safe.
+ * An open snapshot that can be sent to another member. JRaft requests the snapshot's URI only to send it, and holds its locks during
+ * that call, so the call must not block. JRaft closes the snapshot when the transfer finishes. Not thread-safe.
  */
 public final class SentSnapshot extends SnapshotReader {
     private final SnapshotReader files;

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one receiver's file requests, and makes it retry while the state is being copied. Thread-safe. */
+/** Serves the file requests of one receiving member, and tells that member to retry while the state is still being copied. Thread-safe. */
 final class ServedFiles implements FileReader {
     private static final long MAX_CHUNK_BYTES = 512 << 10;
 
@@ -64,7 +64,9 @@ final class ServedFiles implements FileReader {
         return chunk.position();
     }
 
-    /** JRaft's own reader grows its buffer in steps of 1 KiB and copies it each time. */
+    /**
+     * Reads a chunk of a file. Replaces JRaft's own reader, which grows its buffer in steps of 1 KiB and copies the buffer at each step.
+     */
     private static ByteBuffer read(Path file, long offset, int maxBytes) throws IOException {
         byte[] bytes = new byte[maxBytes];
         try (InputStream in = Files.newInputStream(file)) {
@@ -73,7 +75,7 @@ final class ServedFiles implements FileReader {
         }
     }
 
-    /** The first request starts the copy. A member that already has this snapshot sends no request. */
+    /** Returns the copy of the state, which the first request starts. A member that already has this snapshot sends no request. */
     private synchronized OutgoingState.Copy copy() throws IOException {
         if (isClosed) {
             throw new IOException("the transfer has ended");
@@ -84,7 +86,7 @@ final class ServedFiles implements FileReader {
         return copy;
     }
 
-    /** The position is at the end, because JRaft flips the buffer. */
+    /** Encodes the list of files. The buffer's position is left at the end, because JRaft flips the buffer. */
     private ByteBuffer listing(Map<String, LocalFileMeta> files) {
         var table = new LocalSnapshotMetaTable(new RaftOptions());
         table.setMeta(snapshot);

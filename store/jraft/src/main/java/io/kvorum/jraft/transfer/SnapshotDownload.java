@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotDownload extends SnapshotCopier {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
 
-    /** The leader retries as soon as it has the response. */
+    /** The pause before a failure is reported, because the leader retries as soon as it has the response. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private final RemoteFiles remote;
@@ -72,13 +72,13 @@ public final class SnapshotDownload extends SnapshotCopier {
             throw new IOException("the list of the leader's files is malformed");
         }
         if (listing.getFileMeta(StateFiles.POSITION) == null) {
-            // Earlier releases send that during a leader transfer.
+            // Earlier releases offer a snapshot without its state during a leadership transfer.
             throw new IOException("the leader offered a snapshot without its state");
         }
         return listing;
     }
 
-    /** Closing the writer makes its directory the newest snapshot, unless the writer has an error. */
+    /** Makes the downloaded files the newest snapshot. Closing the snapshot writer does this, unless the writer has an error. */
     private void publish(LocalSnapshotMetaTable listing, Map<String, Path> files) throws IOException {
         try (SnapshotWriter writer = storage.create()) {
             if (writer == null) {
@@ -102,7 +102,7 @@ public final class SnapshotDownload extends SnapshotCopier {
         }
     }
 
-    /** Does not block. */
+    /** Cancels the download without blocking. */
     @Override
     public void cancel() {
         receiving.interrupt();

@@ -61,7 +61,7 @@ public final class StateFiles {
                 .build();
     }
 
-    /** Returns 0 if the sender is of the first release, which sent no length. */
+    /** Returns the file's length, or 0 if the sender runs the first release, which sends no length. */
     static long length(LocalFileMeta file) {
         return file.getUserMeta().isEmpty()
                 ? 0

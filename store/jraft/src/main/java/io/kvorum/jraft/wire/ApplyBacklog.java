@@ -24,7 +24,10 @@ final class ApplyBacklog {
         this.appliedIndex = appliedIndex;
     }
 
-    /** Heartbeats and probes are always admitted, because they carry the commit index. */
+    /**
+     * Returns true if the follower may accept the request. Heartbeats and probes are always accepted, because they carry the commit
+     * index.
+     */
     synchronized boolean admits(AppendEntriesRequest request) {
         committedIndex = Math.max(committedIndex, request.getCommittedIndex());
         accepted.headMap(appliedIndex.getAsLong(), true).clear();
@@ -36,7 +39,7 @@ final class ApplyBacklog {
         return request.getEntriesCount() == 0 || bytes <= MAX_BYTES;
     }
 
-    /** The follower has appended the request's entries, replacing any that it had at their indexes. */
+    /** Records that the follower has appended the request's entries, replacing any earlier entries at the same indexes. */
     synchronized void appended(AppendEntriesRequest request) {
         if (request.getEntriesCount() == 0) {
             return;

@@ -25,7 +25,7 @@ final class Authentication {
         this.security = security;
     }
 
-    /** Empty without TLS. */
+    /** Returns the server's TLS context; empty if TLS is not used. */
     Optional<SslContext> forServer() {
         return switch (security) {
             case PeerSecurity.PlainOnLoopback _ -> Optional.empty();

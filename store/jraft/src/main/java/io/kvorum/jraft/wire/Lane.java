@@ -2,7 +2,7 @@ package io.kvorum.jraft.wire;
 
 import io.grpc.MethodDescriptor;
 
-/** The two streams to a peer, so that votes and heartbeats never wait behind entries and snapshot files. */
+/** The two streams to a peer. They are separate so that votes and heartbeats never wait behind entries and snapshot files. */
 public enum Lane {
     CONTROL("Control"),
     BULK("Bulk");

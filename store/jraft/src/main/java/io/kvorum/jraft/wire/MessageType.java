@@ -104,7 +104,7 @@ enum MessageType {
         };
     }
 
-    /** JRaft distinguishes a heartbeat from a probe the same way: a probe has empty data, and a heartbeat has none. */
+    /** Returns true if the request is a heartbeat. As in JRaft, a heartbeat has no data field, whereas a probe has an empty one. */
     private static boolean isHeartbeat(RpcRequests.AppendEntriesRequest append) {
         return append.getEntriesCount() == 0 && !append.hasData();
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** JRaft's RPC client for one member. Thread-safe. */
 public final class PeerClient implements RpcClient {
     private static final long SWEEP_MILLIS = 50;
-    /** A handshake on an overloaded host takes seconds. */
+    /** The connection timeout. It is long because a handshake on an overloaded host takes seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final PeerNetwork network;
@@ -98,7 +98,7 @@ public final class PeerClient implements RpcClient {
         return Objects.requireNonNull(replicators, "the Raft node has not started");
     }
 
-    /** Makes JRaft start replicating to a previously unreachable peer. This takes its locks, so it must not run on a network thread. */
+    /** Makes JRaft start replicating to a previously unreachable peer. Takes JRaft's locks, so it must not run on a network thread. */
     private void connected(PeerId peer) {
         ReplicatorGroup group = replicators;
         if (group != null && !stopped) {
@@ -245,7 +245,10 @@ public final class PeerClient implements RpcClient {
         sweepSoon();
     }
 
-    /** One timer serves all requests and stops when there are none, so that an idle single member does not wake up. */
+    /**
+     * Schedules a check for timed-out requests. One timer serves all requests and stops when none are pending, so that an idle single
+     * member does not wake up.
+     */
     private void sweepSoon() {
         if (!stopped && sweeping.compareAndSet(false, true)) {
             network.timers().schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link to one peer: a TCP connection with one stream for each lane, which open and close together. It connects on demand and
- * reconnects after a failure. Thread-safe; only {@link #awaitFirst} blocks.
+ * The link to one peer: a TCP connection with one stream for votes and heartbeats and one for entries and snapshot files. Both streams
+ * open and close together. The link connects on demand and reconnects after a failure. Thread-safe; only {@link #awaitFirst} blocks.
  */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -115,8 +115,9 @@ final class PeerLink {
     }
 
     /**
-     * A heartbeat names the previous entry. If it overtakes entries on the other stream, the follower would reject it and the leader
-     * would probe. In that case it names no entry, as JRaft does for a compacted one; the entries carry the commit index.
+     * Clears a heartbeat's previous index and term while entries are in flight on the other stream, as JRaft does for a compacted entry.
+     * Otherwise the follower would reject a heartbeat that overtakes those entries, and the leader would start probing. The entries in
+     * flight carry the commit index.
      */
     private static Message overtaking(Attempt attempt, Message request) {
         return request instanceof RpcRequests.AppendEntriesRequest heartbeat
@@ -186,9 +187,8 @@ final class PeerLink {
             try {
                 streams = Map.of(Lane.CONTROL, open(Lane.CONTROL), Lane.BULK, open(Lane.BULK));
             } catch (RuntimeException e) {
-                // The first stream's failure may shut down the second one's channel while that is opened. The consensus
-                // library
-                // calls this under a lock that it would not release after an exception.
+                // A failure of the first stream may shut down the channel of the second while it is being opened.
+                // JRaft calls this method under a lock that it would not release after an exception.
                 end("failed to open the streams: " + e.getMessage());
             }
             if (current.get() != this) {
@@ -200,7 +200,7 @@ final class PeerLink {
             }
         }
 
-        /** The address may accept connections but never respond. */
+        /** Aborts an unfinished connection attempt, because an address may accept connections but never respond. */
         private void giveUp() {
             if (!isReady()) {
                 end("the peer did not respond within " + timeout);

@@ -37,7 +37,7 @@ public final class PeerNetwork implements AutoCloseable {
     private static final int LARGEST_MESSAGE = 32 << 20;
 
     private static final int POOL_PAGE_BYTES = 8192;
-    /** Chunks of 256 KB. */
+    /** Sets the chunk size of the buffer pool to 256 KB. */
     private static final int POOL_CHUNK_ORDER = 5;
 
     private final MemberId self;
@@ -137,7 +137,10 @@ public final class PeerNetwork implements AutoCloseable {
         return timers;
     }
 
-    /** TLS needs a 17 KB buffer for every record. One small pool serves them, with caches only for the network threads. */
+    /**
+     * Returns the buffer allocator. TLS needs a 17 KB buffer for every record. One small pool provides these buffers, with caches only
+     * for the network threads.
+     */
     private static ByteBufAllocator buffers() {
         return new PooledByteBufAllocator(
                 false,

@@ -146,7 +146,7 @@ final class PeerStream {
         }
     }
 
-    /** JRaft may reuse the buffer of a request as soon as the request has failed. */
+    /** Returns a frame that does not share the request's buffer, which JRaft may reuse as soon as the request has failed. */
     private static Frame detached(Frame frame) {
         if (frame.message() instanceof RpcRequests.AppendEntriesRequest append && append.hasData()) {
             ByteString copy = UnsafeByteOperations.unsafeWrap(append.getData().toByteArray());
@@ -185,8 +185,8 @@ final class PeerStream {
     }
 
     /**
-     * Fails the requests that have timed out, and returns true if others remain. Batches of entries are sent in order, so the time of a
-     * batch starts with the response to the previous one.
+     * Fails the requests that have timed out, and returns true if others remain. Batches of entries are sent in order, so the timeout of
+     * a batch starts when the response to the previous batch arrives.
      */
     boolean expire(long nowNanos) {
         boolean isBehindBatch = false;
@@ -216,7 +216,10 @@ final class PeerStream {
         end(reason, () -> {});
     }
 
-    /** No thread may see the stream open while its call is cancelled: JRaft would permanently lose its position for the peer. */
+    /**
+     * Closes the stream. No thread may see the stream as open while its call is being cancelled, because JRaft would permanently lose
+     * its position for the peer.
+     */
     private void end(String reason, Runnable hangUp) {
         Deque<Frame> unsent;
         lock.lock();

@@ -8,7 +8,7 @@ public final class RequestFailed extends Exception {
         NOT_SENT,
         /** The peer may have received and processed the request. */
         MAYBE_SENT,
-        /** Like the previous value, but the request timed out. */
+        /** The request timed out; the peer may have received and processed it. */
         TIMED_OUT
     }
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class ServedStream extends ServerCall.Listener<Frame> implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(ServedStream.class);
 
-    /** Several times the number of batches that a leader has in flight. */
+    /** The maximum number of queued batches. It is several times the number that a leader has in flight. */
     private static final int MAX_WAITING = 512;
 
     private final MemberId peer;
@@ -37,9 +37,9 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
     private final ReentrantLock lock = new ReentrantLock();
 
     /**
-     * Processes batches of entries in order. JRaft shuts down its own threads for this under a lock that their queued tasks need, which
-     * would stall each follower for 15 s when a busy leader fails. A full queue results in a "busy" response, but the leader's in-flight
-     * limit prevents that.
+     * Processes batches of entries in order. JRaft's own threads are not used: JRaft shuts them down while holding a lock that their
+     * queued tasks need, which would stall each follower for 15 s when a busy leader fails. A full queue results in a "busy" response,
+     * but the leader's in-flight limit keeps the queue from filling.
      */
     private final ThreadPoolExecutor entries;
 

@@ -56,7 +56,10 @@ public final class StoredClusterId {
         }
     }
 
-    /** The same on every initial member, and unique, because member IDs are random. */
+    /**
+     * Derives the cluster ID from the initial members. The result is the same on every initial member, and is unique because member IDs
+     * are random.
+     */
     private static long of(List<Member> initial) {
         MessageDigest digest = Sha256.digest();
         digest.update("cluster".getBytes(StandardCharsets.US_ASCII));
@@ -80,7 +83,10 @@ public final class StoredClusterId {
         id = now;
     }
 
-    /** Returns true if a member of that cluster is accepted. A member without a cluster ID adopts this one. */
+    /**
+     * Returns true if this member accepts peers with the given cluster ID. If this member has no cluster ID yet, it adopts the given
+     * one.
+     */
     synchronized boolean accepts(long other) {
         if (other == NONE || other == id) {
             return true;

@@ -80,7 +80,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void clusterReaddressedWhileDownReconnectsOnceOneMemberHasTheNewAddresses() {
+    void clusterReconnectsAfterAnOfflineAddressChangeOnceOneMemberKnowsTheNewAddresses() {
         startThree();
         leader().write("before");
         started.forEach(member -> member.awaitEntry("before"));
@@ -122,7 +122,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aMemberThatMovedBeforeItsFirstEntryIsFound() {
+    void memberWhoseAddressChangedBeforeItsFirstEntryIsDiscovered() {
         stop(start(config(three.get(2), three)));
         three.subList(0, 2).forEach(member -> start(config(member, three)));
         leader().write("before");

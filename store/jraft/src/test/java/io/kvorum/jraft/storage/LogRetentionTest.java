@@ -18,14 +18,14 @@ class LogRetentionTest {
     }
 
     @Test
-    void markIsDueByEntriesOrByBytes() {
+    void logTruncationIsDueAfterEnoughEntriesOrBytes() {
         assertThat(retention.isMarkDue(9_999, LogRetention.INTERVAL_BYTES - 1)).isFalse();
         assertThat(retention.isMarkDue(10_000, 1)).isTrue();
         assertThat(retention.isMarkDue(64, LogRetention.INTERVAL_BYTES)).isTrue();
     }
 
     @Test
-    void markWaitsForAFollowerThatNeedsTheEntriesBeforeTheLastMark() {
+    void logTruncationWaitsForAFollowerThatStillNeedsTheEntries() {
         followerAt(9_999, 3);
         assertThat(retention.isMarkDue(100_000, 30 << 20)).isFalse();
         followerAt(10_000, 3);
@@ -33,13 +33,13 @@ class LogRetentionTest {
     }
 
     @Test
-    void markDoesNotWaitForAFollowerThatIsGone() {
+    void logTruncationDoesNotWaitForAnUnresponsiveFollower() {
         followerAt(5, 31);
         assertThat(retention.isMarkDue(20_000, 1)).isTrue();
     }
 
     @Test
-    void postponedLogIsBoundedByBytesAndByTheFreeDiskSpace() {
+    void logTruncationIsNotPostponedBeyondTheByteLimitOrTheFreeDiskSpace() {
         followerAt(5, 0);
         assertThat(retention.isMarkDue(20_000, LogRetention.MAX_POSTPONED_BYTES))
                 .isTrue();

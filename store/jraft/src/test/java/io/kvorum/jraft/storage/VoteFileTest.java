@@ -31,7 +31,7 @@ class VoteFileTest {
     }
 
     @Test
-    void memberThatCannotPersistItsVoteOnlyFollowsUntilItCan() throws IOException {
+    void memberStaysAFollowerUntilItCanPersistItsVote() throws IOException {
         List<Member> three = List.of(TestMember.voter(1), TestMember.voter(2), TestMember.voter(3));
         three.forEach(member -> members.add(TestMember.start(TestMember.config(
                 directory.resolve(member.id().toString()), member, three, new PeerSecurity.PlainOnLoopback()))));

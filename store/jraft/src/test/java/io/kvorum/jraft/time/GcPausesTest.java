@@ -27,7 +27,7 @@ class GcPausesTest {
     }
 
     @Test
-    void lastPauseIsKeptUntilTheNext() {
+    void lastGcPauseIsKeptUntilTheNextPause() {
         expectedAfter(700);
         seconds += 86_400;
 
@@ -35,7 +35,7 @@ class GcPausesTest {
     }
 
     @Test
-    void collectionsOfThisProcessAreSeen() {
+    void garbageCollectionsOfThisProcessAreDetected() {
         System.gc();
 
         assertThat(GcPauses.ofThisProcess().expected()).isPositive();

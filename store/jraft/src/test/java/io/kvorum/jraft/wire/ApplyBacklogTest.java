@@ -36,7 +36,7 @@ class ApplyBacklogTest {
     }
 
     @Test
-    void slowFollowerAcceptsMoreOnlyAsItApplies() {
+    void slowFollowerAcceptsMoreEntriesOnlyAsItAppliesEarlierOnes() {
         assertThat(send(1, 400, 400)).isEqualTo(17);
         assertThat(backlog.admits(heartbeat(17, 400).buildPartial())).isTrue();
 

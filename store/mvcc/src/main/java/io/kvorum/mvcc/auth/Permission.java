@@ -21,7 +21,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
         READ_WRITE
     }
 
-    /** Returns true if the range is not empty. etcd grants no other permissions. */
+    /** Returns true if the range is not empty. etcd does not grant permissions on an empty range. */
     public boolean hasKeys() {
         return !key.isEmpty() && (rangeEnd.isEmpty() || isOpen() || key.compareTo(rangeEnd) < 0);
     }

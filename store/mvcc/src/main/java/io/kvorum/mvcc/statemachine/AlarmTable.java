@@ -47,7 +47,10 @@ final class AlarmTable {
         return new Outcome.Changed();
     }
 
-    /** As in etcd, NOSPACE rejects commands that add data, and CORRUPT rejects commands that access keys. */
+    /**
+     * Returns the rejection that an active alarm causes for the command, or null. As in etcd, NOSPACE rejects commands that add data,
+     * and CORRUPT rejects commands that access keys.
+     */
     Outcome.@Nullable Rejected rejection(Command command) {
         if (alarms.isEmpty()) {
             return null;

@@ -24,7 +24,7 @@ final class CompactionSweep {
         RECORDS
     }
 
-    /** A key costs far less than a record, so a step may process this many times more of them. */
+    /** The number of index keys that a step may process in place of one record, because a key takes far less time than a record. */
     private static final int KEYS_A_RECORD = 16;
 
     private final KeyIndex index;

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Computes the hash by which etcd members compare their histories: CRC-32C over the table's keys and records, in order. Of the compacted
- * revisions, it includes only those that are the newest of their key at the hashed revision, and no deletions, so the hash does not
- * depend on a member's progress in deleting the others. Stateless.
+ * Computes the hash by which etcd members compare their histories: CRC-32C over the table's keys and records, in order. A compacted
+ * record is included only if it is the newest record of its key at the hashed revision and is not a deletion. The hash therefore does
+ * not depend on how many compacted records a member has deleted so far. Stateless.
  */
 final class HistoryHash {
     private HistoryHash() {}

@@ -17,7 +17,7 @@ final class KeyHistory {
     static final KeyHistory EMPTY = new KeyHistory();
 
     private volatile long[] cells;
-    /** Written after the cells and read before them, so that all cells within the length are complete. */
+    /** The length is written after the array elements and read before them, so that readers see only complete elements. */
     private volatile int length;
 
     private long created;
@@ -68,7 +68,7 @@ final class KeyHistory {
         return length == 0;
     }
 
-    /** As of the newest change. Only for the writing thread. */
+    /** Returns true if the key exists after its newest change. Only the writing thread may call this method. */
     boolean isAlive() {
         int changes = length;
         return changes > 0 && !isDeletion(changes - 1);
@@ -104,8 +104,8 @@ final class KeyHistory {
     }
 
     /**
-     * The history after compaction: the last change at or before the revision, and all later ones. As in etcd, a deletion before the
-     * revision is dropped, and one exactly at it is kept, because a watch may start there.
+     * Returns the history after compaction: the last change at or before the revision, and all later changes. As in etcd, a deletion
+     * before the revision is dropped, but a deletion exactly at the revision is kept, because a watch may start at that revision.
      */
     KeyHistory compactedAt(long revision) {
         int keepFrom = Math.max(lastAt(revision), 0);

@@ -27,8 +27,8 @@ final class MemberTable {
     }
 
     /**
-     * The member that adds a member and the new member itself each describe it, in either order. Fields that only one of them sets (the
-     * name, the pending promotion) are kept until the record is deleted.
+     * Stores a member's record. Both the new member and the member that adds it write this record, in either order. Fields that only one
+     * of them sets (the name, the pending promotion) are kept until the record is deleted.
      */
     Outcome describe(MemberRecord described, Changes changes) {
         MemberRecord before = members.get(described.id());

@@ -118,7 +118,10 @@ public final class Mvcc {
         };
     }
 
-    /** As in etcd, a caller that was authorized at an older auth revision must be authorized again. */
+    /**
+     * Applies a command if the auth revision is unchanged. As in etcd, a caller that was authorized at an older auth revision must be
+     * authorized again.
+     */
     private Applied authorized(Command.Authorized authorized, Changes changes, boolean isAwaited) {
         AuthState now = auth.state();
         return now.isEnabled() && now.revision() != authorized.authRevision()
@@ -146,7 +149,10 @@ public final class Mvcc {
                 writer, writer.isResponseTooLarge() ? new Outcome.ResponseTooLarge() : new Outcome.Transacted(answer));
     }
 
-    /** Validates the whole path before any write, so that the transaction is atomic. */
+    /**
+     * Returns the reason to reject the transaction, or null. Validates all selected branches before any write, so that the transaction
+     * is atomic.
+     */
     private Outcome.@Nullable Rejected rejection(TxnPath path) {
         int nested = 0;
         for (Operation operation : path.branch()) {
@@ -258,12 +264,12 @@ public final class Mvcc {
         return new Revision(revision);
     }
 
-    /** Thread-safe. */
+    /** Returns the revision of the last requested compaction. Thread-safe. */
     public Revision compacted() {
         return new Revision(compacted);
     }
 
-    /** 0 until a version is recorded. Thread-safe. */
+    /** Returns the cluster version, or 0 until a version is recorded. Thread-safe. */
     public long clusterVersion() {
         return clusterVersion;
     }

@@ -42,7 +42,7 @@ final class RangeReader {
         return RangeSelection.of(range, items, count);
     }
 
-    /** Unlike {@link #read}, does not count the keys after the page. */
+    /** Reads one page of a range. Unlike {@link #read}, does not count the keys after the page. */
     KeyPage page(KeyRange range, long revision, KeyPage.Limit limit) {
         List<KeyValue> items = new ArrayList<>();
         long bytes = 0;

@@ -4,7 +4,7 @@ import io.kvorum.mvcc.KeyValue;
 
 /** Limits the keys and values that one request reads into the heap. Not thread-safe. */
 public final class ReadBudget {
-    /** Fits in the JVM's 64 MiB of direct memory, where a gRPC response is buffered whole. */
+    /** The read limit of one request. It fits in the JVM's 64 MiB of direct memory, where a gRPC response is buffered whole. */
     public static final long MAX_BYTES = 48 << 20;
 
     /** The start of the error message, by which clients recognise it. */

@@ -55,7 +55,7 @@ final class RevisionWriter {
         return new OperationResult.OfTxn(path.succeeds(), answers);
     }
 
-    /** A range without an explicit revision sees the transaction's earlier writes. */
+    /** Reads a range. A range without an explicit revision sees the transaction's earlier writes. */
     private OperationResult.OfRange read(Operation.Range range) {
         long at = range.at().equals(Revision.ZERO) ? Long.MAX_VALUE : range.at().value();
         OperationResult.OfRange answer = forResponse(() -> reader.read(range, at, budget));
@@ -63,8 +63,8 @@ final class RevisionWriter {
     }
 
     /**
-     * Reads data that only the response needs. Returns null if no caller waits for it or it is too large. Writes never depend on this,
-     * because only one member builds the response.
+     * Reads data that only the response needs. Returns null if no caller waits for the response or the response is too large. Writes
+     * never depend on this data, because only one member builds the response.
      */
     private <T> @Nullable T forResponse(Supplier<@Nullable T> read) {
         try {

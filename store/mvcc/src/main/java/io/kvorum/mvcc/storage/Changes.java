@@ -67,7 +67,7 @@ public final class Changes {
         return list.isEmpty();
     }
 
-    /** A key that the database file cannot store. This depends only on the command, so every member detects it. */
+    /** The database file cannot store a key. The error depends only on the command, so every member detects it. */
     public static final class UnstorableKey extends IllegalArgumentException {
         UnstorableKey(String message) {
             super(message);

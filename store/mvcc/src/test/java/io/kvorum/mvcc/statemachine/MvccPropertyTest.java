@@ -109,7 +109,7 @@ class MvccPropertyTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void aFinishedSweepLeavesOnlyWhatIsVisibleSinceTheCompactedRevision(long seed) {
+    void finishedCompactionKeepsOnlyVersionsVisibleAtOrAfterTheCompactedRevision(long seed) {
         RandomCommands commands = new RandomCommands(new Random(seed), naive::revision);
         for (int step = 0; step < 300; step++) {
             applyBatch(commands, 1, "seed " + seed);

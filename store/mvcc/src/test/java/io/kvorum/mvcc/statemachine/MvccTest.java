@@ -67,7 +67,7 @@ class MvccTest {
 
     /** Otherwise one entry that reads more than fits in memory would crash every member, also at each restart. */
     @Test
-    void responseOnlyReadsAreSkippedWhenNoCallerWaits() {
+    void readsThatOnlyAffectTheResponseAreSkippedWhenNoCallerWaits() {
         apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("1"))));
         Command command = transact(
                 new Operation.Range(KeyRange.all()),
@@ -167,7 +167,7 @@ class MvccTest {
     }
 
     @Test
-    void sweepInterruptedByACrashIsRepeated() {
+    void compactionCleanupInterruptedByACrashIsRepeated() {
         for (int i = 0; i < 10; i++) {
             apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("" + i))));
         }

@@ -32,10 +32,13 @@ final class Layout {
     static final int MAX_PAGE_SIZE = 65_536;
     static final int MAX_KEY_BYTES = 32_768;
 
-    /** Far larger than a page with etcd's largest request, but small enough for the heap. */
+    /**
+     * The maximum size of a page with its overflow pages. It is far larger than a page with etcd's largest request, but small enough for
+     * the heap.
+     */
     static final long MAX_NODE_BYTES = 64L << 20;
 
-    /** A tree of this height would have more leaves than a file has bytes. */
+    /** The maximum height of a tree. A tree of this height would have more leaves than a file has bytes. */
     static final int MAX_LEVELS = 40;
 
     private Layout() {}

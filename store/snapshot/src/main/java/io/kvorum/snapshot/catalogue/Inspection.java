@@ -48,7 +48,7 @@ public record Inspection(
     private static final Pattern UID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private static final Bytes BOOTSTRAP = Bytes.utf8("/bootstrap/");
-    /** There is one for each valid token, and their values are held in memory. */
+    /** The maximum number of bootstrap entries. There is one entry for each valid token, and their values are held in memory. */
     private static final int MAX_BOOTSTRAP = 16;
 
     public Inspection {

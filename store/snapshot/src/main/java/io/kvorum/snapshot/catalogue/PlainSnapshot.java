@@ -18,7 +18,7 @@ public final class PlainSnapshot implements AutoCloseable {
         this.isUnpacked = isUnpacked;
     }
 
-    /** Unpacks an archive next to it. */
+    /** Unpacks an archive into the directory that contains the archive. */
     public static PlainSnapshot of(Path file) {
         return of(file, file.resolveSibling(""));
     }

@@ -31,7 +31,7 @@ public record Retention(String prefix, String node, int keep, Optional<SnapshotN
         return matching.subList(0, Math.max(0, matching.size() - keep));
     }
 
-    /** A snapshot that is dated after the one just saved is from before the clock went back. */
+    /** Ranks a snapshot for retention. A snapshot with a later date than the one just saved was taken before the clock was set back. */
     private int rank(SnapshotName name) {
         if (justSaved.filter(name::equals).isPresent()) {
             return 2;

@@ -5,7 +5,7 @@ import io.kvorum.model.Bytes;
 /** A bounded set of 64-bit key hashes, used to count the keys of any snapshot in little memory. Not thread-safe. */
 final class SeenKeys {
     private static final int LEAST_SLOTS = 1 << 12;
-    /** 32 MiB, enough for two million keys. Further keys are not stored. */
+    /** The maximum number of slots, which take 32 MiB and hold two million keys. Further keys are not stored. */
     private static final int MAX_SLOTS = 1 << 22;
 
     private static final long FREE = 0;

@@ -75,7 +75,7 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /** A second snapshot within one second is named after the next second. */
+    /** Returns an unused snapshot name. A second snapshot within the same second is named with the timestamp of the next second. */
     private SnapshotName freeName(SaveOptions order, Instant now) {
         Instant at = now;
         SnapshotName name = SnapshotName.of(order.prefix(), order.node(), at, order.isCompressed());
@@ -141,7 +141,7 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /** Empty if the file was just deleted or its name is not a valid snapshot name. */
+    /** Reads the description of a saved snapshot. Returns empty if the file was just deleted or its name is not a valid snapshot name. */
     private Optional<SavedSnapshot> read(Path file) throws IOException {
         try {
             var name = new SnapshotName(file.getFileName().toString());
@@ -172,7 +172,7 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /** Returns the snapshots that it deleted. */
+    /** Deletes the snapshots that the retention policy selects, and returns them. */
     public List<SavedSnapshot> prune(Retention retention) {
         List<SavedSnapshot> old = retention.expired(list(), SavedSnapshot::name);
         old.forEach(each -> delete(each.name()));

@@ -64,7 +64,7 @@ public record SnapshotDetails(
         return JSON.writeValueAsString(tree) + "\n";
     }
 
-    /** Empty if the text is not Kvorum's metadata. The snapshot is still usable. */
+    /** Parses the metadata. Returns empty if the text is not Kvorum's metadata; the snapshot is then still usable. */
     static Optional<SnapshotDetails> parse(String json) {
         try {
             var tree = JSON.readTree(json);

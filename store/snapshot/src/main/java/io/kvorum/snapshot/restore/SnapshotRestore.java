@@ -25,7 +25,10 @@ public final class SnapshotRestore {
     /** The revision bump that etcd recommends, so that revisions written after the snapshot are never reused for other content. */
     public static final long REVISION_JUMP = 1_000_000_000;
 
-    /** The start of a restored member's log. It is after the first entry, so that no member can follow it from an empty state. */
+    /**
+     * The position at which a restored member's log starts. It is after the first entry, so that a member with an empty state cannot
+     * catch up from the log alone.
+     */
     public static final LogPosition LOG_BEGIN = new LogPosition(1, 1);
 
     private SnapshotRestore() {}

@@ -55,7 +55,7 @@ final class Download implements ResponseTransformer<GetObjectResponse, Long> {
         return done;
     }
 
-    /** Distinguishes a broken connection, which is retried, from a full disk, which is not. */
+    /** Reads from the response stream. Distinguishes a broken connection, which is retried, from a full disk, which is not. */
     private static int read(InputStream in, byte[] buffer) {
         try {
             return in.read(buffer);

@@ -26,7 +26,7 @@ final class HttpConnections implements UrlConnectionFactory {
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(60);
 
     private final S3Settings.Connection settings;
-    /** Empty without TLS, because reading the host's CAs is slow. */
+    /** The TLS socket factory. Empty if TLS is not used, because reading the host's CAs is slow. */
     private final Optional<SSLSocketFactory> tls;
 
     /** @throws BucketFailure if the configured CA is invalid */
@@ -82,8 +82,9 @@ final class HttpConnections implements UrlConnectionFactory {
     }
 
     /**
-     * With TLS, sends the credentials on the proxy's challenge, because a header would go through the tunnel to the bucket. Without TLS,
-     * sends them preemptively, because a request body cannot be resent.
+     * Authenticates to the proxy. With TLS, sends the credentials only in response to the proxy's challenge, because a request header
+     * would go through the tunnel to the bucket. Without TLS, sends the credentials preemptively, because a request body cannot be
+     * resent.
      */
     private static void authenticate(HttpURLConnection connection, ProxyAddress.Credentials credentials) {
         if (connection instanceof HttpsURLConnection) {

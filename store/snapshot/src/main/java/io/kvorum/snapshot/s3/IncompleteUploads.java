@@ -11,12 +11,15 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
- * Aborts the incomplete multipart uploads of killed processes, which listings do not show but which incur storage charges. Used by one
- * thread, while no other upload with the same node and prefix is in progress.
+ * Aborts the incomplete multipart uploads that killed processes left. Object listings do not show these uploads, but they incur storage
+ * charges. Used by one thread, while no other upload with the same node and prefix is in progress.
  */
 final class IncompleteUploads {
     private static final Logger LOG = LoggerFactory.getLogger(IncompleteUploads.class);
-    /** The part in which the names of one node and prefix differ. */
+    /**
+     * Matches the timestamp and the optional compression suffix, the only parts in which snapshot names with the same node and prefix
+     * differ.
+     */
     private static final String TIME = "\\d+(" + Pattern.quote(SnapshotName.COMPRESSED) + ")?";
 
     private static final Pattern NAME = Pattern.compile("(.*-)" + TIME);

@@ -180,7 +180,7 @@ public final class S3Bucket implements AutoCloseable {
         });
     }
 
-    /** Returns the snapshots that it deleted. */
+    /** Deletes the snapshots that the retention policy selects, and returns them. */
     public List<BucketSnapshot> prune(Retention retention) {
         List<BucketSnapshot> old = retention.expired(list(), BucketSnapshot::name);
         old.forEach(each -> delete(each.name()));

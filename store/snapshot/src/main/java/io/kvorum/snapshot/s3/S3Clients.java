@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.s3.S3Configuration;
 
 /** Creates S3 clients from the settings. Stateless. */
 final class S3Clients {
-    /** The backoff between attempts doubles, up to 20 seconds. */
+    /** The maximum number of attempts for a request. The backoff between attempts doubles, up to 20 seconds. */
     private static final int TRIES = 5;
 
     private S3Clients() {}

@@ -26,9 +26,9 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 final class Upload {
     private static final int BUFFER_BYTES = 1 << 17;
     private static final long LEAST_PART_BYTES = 16L << 20;
-    /** S3 allows 10,000. */
+    /** The maximum number of parts in an upload; S3 allows 10,000. */
     private static final long MAX_PARTS = 9_000;
-    /** A failed upload is aborted even after its own timeout. */
+    /** The separate timeout for aborting a failed upload, which is aborted even after the upload's own timeout has expired. */
     private static final Duration ABORT_LIMIT = Duration.ofSeconds(20);
 
     private final S3Client client;
@@ -146,7 +146,7 @@ final class Upload {
                 RequestBody.fromContentProvider(() -> stretch(from, length), length, "application/octet-stream"));
     }
 
-    /** Opened again for each attempt. */
+    /** Opens a range of the file. The range is opened again for each attempt. */
     private InputStream stretch(long from, long length) {
         try {
             return new Stretch(open(from), length);

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The times that a schedule of five fields names, or {@code @daily} and the like, or {@code @every 30m}; {@code
- * CRON_TZ=Europe/Vienna} before it names another time zone. Immutable.
+ * The times of a cron schedule: five fields, a shorthand such as {@code @daily}, or an interval such as {@code @every 30m}. A prefix
+ * such as {@code CRON_TZ=Europe/Vienna} selects another time zone. Immutable.
  */
 public sealed interface CronTimes {
     /** Returns the latest scheduled time at or before now. */
@@ -73,7 +73,7 @@ public sealed interface CronTimes {
         return interval.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /** Times by the clock on the wall. */
+    /** A schedule of wall-clock times. */
     record Fields(CronExpression expression, ZoneId zone) implements CronTimes {
         /** The time zone prefix, as in the cron library that K3s uses. */
         private static final Pattern ZONED = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
@@ -89,7 +89,7 @@ public sealed interface CronTimes {
         }
     }
 
-    /** Times so far apart, counted from the epoch. */
+    /** A schedule with a fixed interval, counted from the epoch. */
     record Every(Duration interval) implements CronTimes {
         @Override
         public Optional<Instant> last(Instant now) {

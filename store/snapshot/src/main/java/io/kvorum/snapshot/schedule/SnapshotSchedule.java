@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots on a schedule, on a dedicated thread. One snapshot makes up for all missed times. A failed snapshot is retried at the
- * next scheduled time.
+ * Takes snapshots on a schedule, on a dedicated thread. If several scheduled times were missed, only one snapshot is taken. A failed
+ * snapshot is retried at the next scheduled time.
  */
 public final class SnapshotSchedule implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -66,7 +66,7 @@ public final class SnapshotSchedule implements AutoCloseable {
         }
     }
 
-    /** A schedule without any snapshot waits for its first scheduled time. */
+    /** Returns true if a scheduled time was missed. A schedule that has no snapshot yet waits for its first scheduled time. */
     private boolean wasMissed(Instant now) {
         try {
             Optional<Instant> due = times.last(now);

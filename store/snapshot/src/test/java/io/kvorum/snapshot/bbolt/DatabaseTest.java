@@ -115,7 +115,7 @@ class DatabaseTest {
     }
 
     @Test
-    void olderMetaIsUsedWhenTheNewerIsTorn() throws Exception {
+    void olderMetaPageIsUsedWhenTheNewerOneIsTorn() throws Exception {
         Path file = directory.resolve("a");
         NavigableMap<Bytes, NavigableMap<Bytes, Bytes>> model = randomModel(new SplittableRandom(8));
         write(file, model);

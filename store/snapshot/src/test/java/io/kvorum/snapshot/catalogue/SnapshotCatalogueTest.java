@@ -137,7 +137,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void pruningKeepsTheNewestAndAffectsOnlyItsPrefix() {
+    void pruningKeepsTheNewestSnapshotsAndAffectsOnlyTheGivenPrefix() {
         for (int i = 0; i < 4; i++) {
             save("etcd-snapshot", NOON.plusSeconds(i), false);
             save("on-demand", NOON.plusSeconds(i), false);

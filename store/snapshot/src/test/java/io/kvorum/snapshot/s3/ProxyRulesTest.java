@@ -18,7 +18,7 @@ class ProxyRulesTest {
             Map.of("HTTPS_PROXY", "http://secure:3128", "HTTP_PROXY", "http://plain:3128");
 
     @Test
-    void eachSchemeHasASeparateVariable() {
+    void eachUrlSchemeHasItsOwnProxyVariable() {
         assertThat(proxy("https://s3.example", BOTH)).contains("secure:3128");
         assertThat(proxy("http://s3.example", BOTH)).contains("plain:3128");
         assertThat(proxy("https://s3.example", Map.of("HTTP_PROXY", "http://plain:3128")))

@@ -28,7 +28,7 @@ final class TrustedCertificatesTest {
     private Path directory;
 
     @Test
-    void hostCasAreTrustedInAdditionToJavas() throws IOException {
+    void hostCasAreTrustedInAdditionToTheJdkCas() throws IOException {
         Path bundle = Files.writeString(directory.resolve("ca-certificates.crt"), SITE);
 
         assertThat(subjects("", List.of(directory.resolve("none"), bundle))).contains("CN=site");

@@ -55,7 +55,9 @@ public interface Dialect extends AutoCloseable {
     /** Returns true if other servers write to the same table. */
     boolean isShared();
 
-    /** Waits until other servers may have added rows, or until the timeout. Uses a dedicated connection, and only for a shared database. */
+    /**
+     * Waits until other servers may have added rows, or until the timeout. Called only for a shared database, on a dedicated connection.
+     */
     default void awaitChanges(Connection connection, Duration atMost) throws SQLException, InterruptedException {
         Thread.sleep(atMost);
     }

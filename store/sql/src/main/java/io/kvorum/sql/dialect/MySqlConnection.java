@@ -78,7 +78,7 @@ final class MySqlConnection implements InvocationHandler {
         }
     }
 
-    /** While connecting, the driver wraps the server's error. */
+    /** Converts a driver exception to an SQLException. While connecting, the driver wraps the server's error. */
     private static SQLException translated(R2dbcException failure) {
         R2dbcException first = failure;
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
@@ -93,7 +93,10 @@ final class MySqlConnection implements InvocationHandler {
                 failure);
     }
 
-    /** If MySQL requested another authentication method, the driver passes on its error message without the code. */
+    /**
+     * Returns the error code of a failure. If MySQL requested another authentication method, the driver passes on MySQL's error message
+     * without the code.
+     */
     private static int number(R2dbcException failure) {
         String said = String.valueOf(failure.getMessage());
         if (failure.getErrorCode() != 0) {

@@ -27,7 +27,7 @@ import org.mariadb.r2dbc.SslMode;
 
 /** MySQL 8.0, MariaDB 10.6 and later. Writers lock a row, and changes are polled ten times per second. */
 public final class MySqlDialect implements Dialect {
-    /** Migrating a large table of an earlier K3s release rewrites it. */
+    /** The timeout of schema changes. It is long because migrating a large table of an earlier K3s release rewrites the table. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
 
     private static final long LOOK_EVERY_MILLIS = 100;
@@ -38,15 +38,18 @@ public final class MySqlDialect implements Dialect {
     private static final Set<Integer> AWAY = Set.of(1040, 1053, 1077, 1079, 1290, 1317, 1836, 1927, 4031);
 
     /**
-     * Statements see earlier commits and wait only seconds for a lock. A server that failed during a transaction soon stops blocking
-     * other writers; MariaDB can distinguish it from an idle one.
+     * The session settings. Statements see earlier commits and wait only seconds for a lock. A Kvorum server that failed during a
+     * transaction soon stops blocking other writers; MariaDB can distinguish such a connection from an idle one.
      */
     private static final List<String> SESSION = List.of(
             "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
             "SET SESSION innodb_lock_wait_timeout = 8, SESSION lock_wait_timeout = 8, SESSION wait_timeout = 30"
                     + " /*M!100300 , SESSION idle_transaction_timeout = 10 */");
 
-    /** K3s's name column ignores case and trailing spaces. As bytes, names sort like keys, and K3s can still read them. */
+    /**
+     * The table definitions. K3s's name column ignores case and trailing spaces, so names are stored as bytes instead: they then sort
+     * like keys, and K3s can still read them.
+     */
     private static final List<String> TABLES = List.of(
             """
             CREATE TABLE IF NOT EXISTS kine (
@@ -107,7 +110,7 @@ public final class MySqlDialect implements Dialect {
         }
     }
 
-    /** Earlier K3s releases created fewer indexes. */
+    /** Adds an index if it is missing, because earlier K3s releases created fewer indexes. */
     private static void addIndex(Statement statement, String name, String columns) throws SQLException {
         String question = "SELECT COUNT(*) FROM information_schema.statistics"
                 + " WHERE table_schema = DATABASE() AND table_name = 'kine' AND index_name = '" + name + "'";
@@ -208,7 +211,7 @@ public final class MySqlDialect implements Dialect {
         }
     }
 
-    /** Created earlier, because MySQL commits the current transaction when it creates a table. */
+    /** Returns no statements: the tables are created earlier, because MySQL commits the current transaction when it creates a table. */
     @Override
     public List<String> schema() {
         return List.of();

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class MySqlParameters {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlParameters.class);
 
-    /** They configure that driver itself, and change neither the database that is used nor the encryption. */
+    /** The parameters that configure the Go driver itself. They change neither the database that is used nor the encryption. */
     private static final Set<String> DRIVER_OPTIONS = Set.of(
             "allowAllFiles",
             "allowCleartextPasswords",
@@ -78,7 +78,7 @@ final class MySqlParameters {
         return new Timeouts(timeout(parameters, "timeout").orElse(Duration.ofSeconds(5)), call);
     }
 
-    /** Zero means no limit to the Go driver, and the default here. */
+    /** Parses a timeout parameter. The Go driver treats zero as no limit, whereas Kvorum then uses the default timeout. */
     private static Optional<Duration> timeout(Map<String, String> parameters, String name) {
         return Optional.ofNullable(parameters.get(name))
                 .map(text -> GoDuration.read(text).orElseThrow(() -> rejected(name, "is not a duration such as 30s")))

@@ -66,7 +66,10 @@ record PostgresAddress(String hosts, String user, String password, String databa
                 .collect(Collectors.joining(","));
     }
 
-    /** A password with a slash would be parsed as a port and a database name, which are printed. */
+    /**
+     * Rejects an endpoint whose password contains a slash. Parts of such a password would be parsed as a port and a database name, which
+     * are printed.
+     */
     private static void rejectCutOff(String hosts, String database) {
         boolean areHosts = Stream.of(hosts.split(","))
                 .allMatch(one -> HOST_AND_PORT.matcher(one).matches());

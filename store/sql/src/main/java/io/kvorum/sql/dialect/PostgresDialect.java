@@ -21,20 +21,23 @@ import org.slf4j.LoggerFactory;
 public final class PostgresDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresDialect.class);
 
-    /** An empty table. Releases that ignored {@code search_path} did not create it. */
+    /**
+     * The name of an empty marker table, which shows that the schema was selected according to {@code search_path}. Releases that
+     * ignored {@code search_path} did not create this table.
+     */
     private static final String SCHEMA_IS_CHOSEN = "kvorum_schema";
 
     private static final String DATABASE_MISSING = "3D000";
     private static final String DATABASE_EXISTS = "42P04";
-    /** Migrating a large table of an earlier K3s release rewrites it. */
+    /** The timeout of schema changes. It is long because migrating a large table of an earlier K3s release rewrites the table. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
     /** The advisory lock ID: any number that no other client of this database uses. */
     private static final long WRITER = 0x6b766f72756dL;
 
     private static final String CHANNEL = "kvorum";
     /**
-     * A server that failed during a transaction blocks other writers for seconds, instead of the two hours of the default TCP keepalive.
-     * Commits are durable, and each statement sees the commits of the previous writer.
+     * The session settings. With them, a Kvorum server that failed during a transaction blocks other writers for seconds, instead of the
+     * two hours of the default TCP keepalive. Commits are durable, and each statement sees the commits of the previous writer.
      */
     private static final String SESSION = """
             SET lock_timeout = '8s';
@@ -47,7 +50,10 @@ public final class PostgresDialect implements Dialect {
             SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'
             """;
 
-    /** Tables of earlier K3s releases have 32-bit IDs and a locale-specific collation. K3s can also read the migrated table. */
+    /**
+     * Creates kine's table, or migrates a table of an earlier K3s release, which has 32-bit IDs and a locale-specific collation. K3s can
+     * also read the migrated table.
+     */
     private static final String SCHEMA = """
             DO $$ BEGIN
               CREATE TABLE IF NOT EXISTS kine (
@@ -109,7 +115,10 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    /** K3s converts the name to lower case. Earlier releases did not, so an exact match comes first. */
+    /**
+     * Finds the database, or creates it with a lower-case name, as K3s does. Earlier releases did not convert the name to lower case, so
+     * the exact name is tried first.
+     */
     private void findDatabase() throws SQLException {
         if (!exists(database)) {
             String lowerCase = database.toLowerCase(Locale.ROOT);
@@ -195,7 +204,7 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    /** Created earlier, with a separate timeout. */
+    /** Returns no statements: {@code prepare} has already created the table, with a separate timeout. */
     @Override
     public List<String> schema() {
         return List.of();
@@ -251,7 +260,10 @@ public final class PostgresDialect implements Dialect {
         return true;
     }
 
-    /** The first call only starts listening and returns, because there may be earlier changes. */
+    /**
+     * Waits for a notification from another server. The first call only starts listening and returns immediately, because there may be
+     * earlier changes.
+     */
     @Override
     public void awaitChanges(Connection connection, Duration atMost) throws SQLException {
         try (Statement statement = connection.createStatement()) {

@@ -56,7 +56,7 @@ final class PostgresProperties {
             case "search_path" -> properties.setProperty(SEARCH_PATH, value);
             case "target_session_attrs" -> requirePrimary(value);
             case "options" -> addOptions(properties, value);
-            // As a setting, its value would appear in PostgreSQL's log and in error messages.
+            // As a session setting, the secret value would appear in PostgreSQL's log and in error messages.
             case "sslpassword", "oauth_client_secret", "scram_client_key", "scram_server_key" ->
                 throw new OperatorError(
                         "--datastore-endpoint: the parameter %s is not supported; remove it".formatted(name));

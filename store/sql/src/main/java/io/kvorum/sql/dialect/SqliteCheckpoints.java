@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checkpoints SQLite's write-ahead log in the background, because copying thousands of scattered pages takes seconds on a slow disk.
- * Only the writing connection can finish a checkpoint and restart the log. SQLite does that after a commit once the log exceeds that
- * connection's limit, so the limit is lowered when few pages remain.
+ * Only the writing connection can finish a checkpoint and restart the log. SQLite does both after a commit once the log exceeds the
+ * writing connection's checkpoint limit, so this class lowers that limit when few pages remain to be copied.
  */
 final class SqliteCheckpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteCheckpoints.class);

@@ -27,10 +27,13 @@ public class SqliteDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteDialect.class);
     private static final String LIBRARY_DIRECTORY = "org.sqlite.tmpdir";
     private static final int BUSY_MILLIS = 10_000;
-    /** Even the smallest change writes one table page and one index page. Large values use several pages. */
+    /**
+     * The page size. It is small because even the smallest change writes one table page and one index page. Large values use several
+     * pages.
+     */
     public static final int PAGE_BYTES = 2048;
 
-    /** The log size that triggers a checkpoint. Fewer checkpoints write fewer pages twice. */
+    /** The log size that triggers a checkpoint. With fewer checkpoints, fewer pages are written twice. */
     private static final int CHECKPOINT_BYTES = 32 << 20;
 
     /** The maximum page cache of each connection. */
@@ -51,7 +54,7 @@ public class SqliteDialect implements Dialect {
                     id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, created INTEGER, deleted INTEGER,
                     create_revision INTEGER, prev_revision INTEGER, lease INTEGER, value BLOB, old_value BLOB)""";
 
-    /** K3s's other indexes serve no statement here, and cost a page or two for each row. */
+    /** The only index that Kvorum needs. K3s's other indexes serve no Kvorum statement, and cost a page or two for each row. */
     private static final String INDEX = "kine_name_prev_revision_uindex";
 
     private final Path file;
@@ -84,7 +87,8 @@ public class SqliteDialect implements Dialect {
             if (!Files.isDirectory(directory)) { // this may create the data directory of a new server
                 Files.createDirectories(directory, mode("rwx------"));
             }
-            if (!Files.exists(file)) { // it will contain Secrets, and the write-ahead log inherits its mode
+            if (!Files.exists(
+                    file)) { // the file will contain Secrets, and the write-ahead log inherits the file's mode
                 Files.createFile(file, mode("rw-------"));
             }
             deleteOldLibraries(directory);
@@ -100,7 +104,7 @@ public class SqliteDialect implements Dialect {
         alone.setLockingMode(SQLiteConfig.LockingMode.EXCLUSIVE);
         try (Connection connection = alone.createConnection(url());
                 Statement statement = connection.createStatement()) {
-            // before the first page is written; changing it later requires copying the whole file
+            // set before the first page is written; changing the layout later requires copying the whole file
             setLayout(statement);
             statement.execute("BEGIN IMMEDIATE");
             statement.execute(TABLE);
@@ -136,7 +140,10 @@ public class SqliteDialect implements Dialect {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
     }
 
-    /** Without enough disk space, the file is served unconverted. */
+    /**
+     * Drops the indexes that only K3s needs, and converts the file to Kvorum's page size and vacuum mode. Without enough disk space, the
+     * file is used unconverted.
+     */
     private void convert(Connection connection, Statement statement) throws SQLException {
         try {
             for (String index : k3sIndexes(statement)) {
@@ -157,7 +164,10 @@ public class SqliteDialect implements Dialect {
         }
     }
 
-    /** Needs up to three times the size of the data, on a disk that pods may also write to. */
+    /**
+     * Rewrites the file with the new layout. Needs free space of up to three times the size of the data, on a disk that pods may also
+     * write to.
+     */
     private void copy(Connection connection, Statement statement) throws SQLException {
         long bytes = usedBytes(connection);
         if (spaceBytes() < 3 * bytes) {
@@ -182,7 +192,10 @@ public class SqliteDialect implements Dialect {
         return file.toFile().getUsableSpace();
     }
 
-    /** K3s recreates its indexes at startup. Indexes that an operator added are kept. */
+    /**
+     * Returns the names of the indexes that only K3s needs; K3s recreates them at startup. Indexes that an operator added are not
+     * included.
+     */
     private static List<String> k3sIndexes(Statement statement) throws SQLException {
         List<String> names = new ArrayList<>();
         try (ResultSet found = statement.executeQuery(
@@ -199,8 +212,8 @@ public class SqliteDialect implements Dialect {
     }
 
     /**
-     * With synchronous NORMAL, as in K3s, SQLite syncs only at checkpoints. {@link #sync} makes later commits durable before they are
-     * acknowledged.
+     * Opens a connection with {@code synchronous} set to NORMAL, as in K3s, so SQLite syncs only at checkpoints. {@link #sync} makes
+     * later commits durable before they are acknowledged.
      */
     @Override
     public Connection connect() throws SQLException {
@@ -245,7 +258,10 @@ public class SqliteDialect implements Dialect {
         return List.of(TABLE, "CREATE UNIQUE INDEX IF NOT EXISTS " + INDEX + " ON kine (name, prev_revision)");
     }
 
-    /** The driver has already started the transaction: a connection without auto-commit holds the file's write lock. */
+    /**
+     * Only adjusts checkpointing. The driver has already started the transaction: a connection without auto-commit holds the file's
+     * write lock.
+     */
     @Override
     public void beginWriting(Connection connection) throws SQLException {
         checkpoints.beforeWriting(connection);
@@ -299,19 +315,19 @@ public class SqliteDialect implements Dialect {
         return name.startsWith("/") || !NUMBER.matcher(name).matches();
     }
 
-    /** Many simple queries use less CPU time than one large query. */
+    /** Returns false: with SQLite, many simple queries use less CPU time than one large query. */
     @Override
     public boolean isRemote() {
         return false;
     }
 
-    /** SQLite does not allow parentheses around the parts. */
+    /** Wraps the query in a subquery, because SQLite does not allow parentheses around the parts of a union. */
     @Override
     public String partOfUnion(String question) {
         return "SELECT * FROM (" + question + ")";
     }
 
-    /** Keeps some free pages for future rows. */
+    /** Releases some free pages of the file, but keeps a reserve for future rows. */
     @Override
     public long shrink(Connection connection) throws SQLException {
         long spare = Math.max(SPARE_PAGES, number(connection, "PRAGMA page_count") / 8);

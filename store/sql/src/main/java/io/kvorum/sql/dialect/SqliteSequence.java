@@ -5,8 +5,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
- * SQLite's AUTOINCREMENT counter, from which K3s takes the next ID. SQLite updates it for each row that exceeds it, which costs one page
- * per commit. It is therefore kept slightly ahead of the rows until a clean shutdown. Used only by the writing thread.
+ * SQLite's AUTOINCREMENT counter, from which K3s takes the next ID. SQLite updates the counter for each row with a higher ID, which
+ * costs one page write per commit. The counter is therefore kept slightly ahead of the last row's ID until a clean shutdown. Used only
+ * by the writing thread.
  */
 public final class SqliteSequence {
     /** The number of revisions that K3s may skip after a server was killed. */

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Syncs SQLite's write-ahead log. The file stays open between syncs: Linux reports a write error once per open file, and not to a file
- * opened after SQLite has seen the error, for example at a checkpoint. Thread-safe; one thread at a time syncs.
+ * Syncs SQLite's write-ahead log. The log file stays open between syncs so that no write error is missed: Linux reports a write error
+ * once per open file, and does not report it to a file that is opened after SQLite has seen the error, for example at a checkpoint.
+ * Thread-safe; one thread at a time syncs.
  */
 final class SqliteWal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteWal.class);
@@ -28,7 +29,10 @@ final class SqliteWal implements AutoCloseable {
     /** The database file. It stays open until all connections are closed, because closing it releases SQLite's locks. */
     private volatile @Nullable AsynchronousFileChannel content;
 
-    /** Belongs to the same file and is closed with it; null until the first checkpoint. Guarded by {@link #opening}. */
+    /**
+     * The incremental writeback of the database file, which is closed together with that file; null until the first checkpoint. Guarded
+     * by {@link #opening}.
+     */
     private @Nullable Writeback writeback;
 
     /** Distinguishes the open log from another file of the same name. Guarded by {@link #opening}. */
@@ -37,7 +41,7 @@ final class SqliteWal implements AutoCloseable {
     /** The log; null if there is none. Guarded by {@link #syncing}. Not a FileChannel, which an interrupt would close. */
     private @Nullable AsynchronousFileChannel channel;
 
-    /** Reported to all later syncs, for which Linux would report success. Guarded by {@link #syncing}. */
+    /** The error of a failed sync. It is reported to all later syncs, for which Linux would report success. Guarded by {@link #syncing}. */
     private @Nullable IOException failure;
 
     SqliteWal(Path database) {
@@ -138,7 +142,10 @@ final class SqliteWal implements AutoCloseable {
         }
     }
 
-    /** Only evens out the load: if the file cannot be reopened, the sync writes everything and loses nothing. */
+    /**
+     * Writes the database file's dirty pages incrementally before a sync. This only evens out the disk load: if the file cannot be
+     * reopened, the sync writes all pages and nothing is lost.
+     */
     private void writeInPieces(long bytes) {
         try {
             writeback().write(bytes);

@@ -14,7 +14,7 @@ import java.util.List;
  * @param left the number of compacted changes after the range
  */
 public record CompactedRows(long term, long behind, long upTo, long left, List<Long> ids) {
-    /** A larger batch writes fewer index pages per row. */
+    /** The number of changes in one batch. A larger batch writes fewer index pages per row. */
     private static final int CHANGES = 20_000;
 
     public CompactedRows {

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts keys to values of the {@code name} column: text, ordered by its UTF-8 bytes. Other keys are never in the table, and a range
- * bound that is not valid text is rounded up to the next valid text. Stateless.
+ * Converts keys to values of the {@code name} column, which holds text ordered by its UTF-8 bytes. Keys that are not valid text are
+ * never in the table, and a range bound that is not valid text is rounded up to the next valid text. Stateless.
  */
 final class KeyNames {
     /** The row that stores the compaction revision. */

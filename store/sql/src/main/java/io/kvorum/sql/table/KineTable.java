@@ -50,8 +50,8 @@ public final class KineTable {
     /** More rows than a {@link ReadBudget} admits, however small they are. */
     private static final long MAX_SIZED_ROWS = 1_000_000;
     /**
-     * Selects the keys at one revision: the rows up to it that are not deletions and were not yet replaced. A row names the one that it
-     * replaces in {@code prev_revision}, so the unique index serves every lookup of one key.
+     * Selects the keys at one revision: the rows up to that revision that are not deletions and were not yet replaced. Each row's {@code
+     * prev_revision} names the row that it replaces, so the unique index serves every lookup of one key.
      */
     private static final String STANDING = """
              AND kv.id <= ? AND kv.deleted = 0 AND kv.name <> 'compact_rev_key'
@@ -151,7 +151,7 @@ public final class KineTable {
         return RangeSelection.of(range, items, items.size());
     }
 
-    /** The caller has {@link #charge}d it. */
+    /** Reads a range at a revision. The caller must first check the size of the read with {@link #charge}. */
     public OperationResult.OfRange range(Operation.Range range, long at) throws SQLException {
         if (range.range().isSingle()) {
             return answer(range, last(new Key(range.range().start()), at));
@@ -175,9 +175,10 @@ public final class KineTable {
     }
 
     /**
-     * Charges what {@link #range} would read. Drivers buffer a whole result, so the sizes are read first.
+     * Counts the size of the data that {@link #range} would read against the read budget. Drivers buffer a whole result, so the sizes
+     * are queried before the data.
      *
-     * @throws StoreException.ResponseTooLarge when it does not fit the budget
+     * @throws StoreException.ResponseTooLarge when the data exceeds the budget
      */
     public void charge(Operation.Range range, long at, ReadBudget budget) throws SQLException {
         boolean needsValues = RangeSelection.needsValues(range);
@@ -438,7 +439,10 @@ public final class KineTable {
         }
     }
 
-    /** The ID of the last of the next {@code count} rows after an ID. A K3s table has few rows among many old IDs. */
+    /**
+     * Returns the ID of the last of the {@code count} rows that follow the ID {@code behind}. Rows are counted because the old IDs in a
+     * K3s table are sparse.
+     */
     long lastOfNext(long count, long behind) throws SQLException {
         PreparedStatement statement =
                 prepared("SELECT MAX(id) FROM (SELECT id FROM kine WHERE id > ? ORDER BY id LIMIT ?) next_rows");
@@ -447,7 +451,10 @@ public final class KineTable {
         return number(statement);
     }
 
-    /** The IDs of the rows that a range of changes replaced, and of its deletions, by key and oldest first. */
+    /**
+     * Returns the IDs of the rows that a range of changes replaced and of the deletion rows in that range, ordered by key and then
+     * oldest first.
+     */
     List<Long> replaced(long behind, long upTo) throws SQLException {
         PreparedStatement statement =
                 prepared("SELECT prev_revision, CASE WHEN deleted <> 0 THEN id ELSE 0 END FROM kine"

@@ -73,7 +73,7 @@ public final class MetadataTables {
         return statement.executeUpdate();
     }
 
-    /** Sets the expiry time of the row's key, which applies unless another row replaces it. */
+    /** Sets the expiry time of the row's key. The time applies unless another row replaces this row. */
     public void endAt(long id, long millis) throws SQLException {
         change("INSERT INTO kvorum_deadlines (id, millis) VALUES (?, ?)", id, millis);
     }

@@ -29,7 +29,7 @@ public record SeenChange(long revision, int checksum) {
                 : Optional.empty();
     }
 
-    /** A compacted change may legitimately be absent. */
+    /** Returns true if the table lacks this change. A compacted change may legitimately be absent, so it does not count as missing. */
     public boolean isMissing(KineTable table, long compacted) throws SQLException {
         if (revision <= compacted) {
             return false;

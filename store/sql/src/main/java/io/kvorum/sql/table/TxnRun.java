@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one transaction on the table. Unlike in etcd, each row has its own revision, so writing several keys creates several revisions,
- * which become visible atomically. The response carries the last revision, which is assigned to the first write operation: a caller that
- * writes an object along with guard keys gets the object's revision, as with etcd. Single-use and not thread-safe.
+ * which become visible atomically. The last of these revisions is assigned to the first write operation and is returned in the response.
+ * A caller that writes an object first and other keys after it therefore gets the object's revision, as with etcd. Single-use and not
+ * thread-safe.
  */
 public final class TxnRun {
     private final PendingRows rows;
@@ -121,7 +122,7 @@ public final class TxnRun {
         return before.get(key);
     }
 
-    /** Everything is charged while the transaction is planned, before it writes. */
+    /** Counts the row's value against the read budget. All reads are counted while the transaction is planned, before it writes. */
     private void charge(@Nullable Row row) {
         try {
             budget.charge(row == null ? 0 : row.value().length());
@@ -144,7 +145,7 @@ public final class TxnRun {
         }
     }
 
-    /** Validates the whole path before any write, so that the transaction is atomic. */
+    /** Validates all operations of the selected branches before any write, so that the transaction is atomic. */
     private void plan(Path path, List<List<Key>> writes) throws SQLException {
         int nested = 0;
         for (Operation operation : path.branch()) {
@@ -169,7 +170,7 @@ public final class TxnRun {
         }
     }
 
-    /** Nested transactions can write a key twice in ways that the rules do not detect. */
+    /** Rejects a transaction that writes a key twice. Nested transactions can do so in ways that etcd's validation rules do not detect. */
     private static void rejectTwice(boolean isTwice) {
         if (isTwice) {
             throw new StoreException.Invalid("duplicate key given in txn request");
@@ -205,7 +206,10 @@ public final class TxnRun {
         return keys;
     }
 
-    /** The first operation's writes get the last IDs. A key that two operations delete is deleted once. */
+    /**
+     * Assigns a row ID to each written key. The keys of the first write operation get the last IDs. A key that two operations delete is
+     * deleted once.
+     */
     private void giveIds(List<List<Key>> writes) {
         for (int i = 1; i <= writes.size(); i++) {
             for (Key key : writes.get(i % writes.size())) {
@@ -229,7 +233,7 @@ public final class TxnRun {
         return new OperationResult.OfTxn(path.succeeds(), answers);
     }
 
-    /** A range without an explicit revision sees the transaction's earlier writes. */
+    /** Reads a range. A range without an explicit revision sees the transaction's earlier writes. */
     private OperationResult.OfRange range(Operation.Range range) throws SQLException {
         if (!range.at().equals(Revision.ZERO)) {
             return rows.inserted().range(range, range.at().value());
@@ -258,7 +262,7 @@ public final class TxnRun {
         long deleted = 0;
         for (Key key : keysIn(delete.range())) {
             Row row = standing(key);
-            // null if an earlier operation has deleted it
+            // null if an earlier operation has deleted the key
             Long id = writesTwice ? Long.valueOf(nextId()) : ids.remove(key);
             if (row != null && id != null) {
                 write(row.deletedBy(id));

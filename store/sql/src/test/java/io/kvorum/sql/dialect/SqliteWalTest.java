@@ -67,7 +67,7 @@ class SqliteWalTest {
     }
 
     @Test
-    void bothFilesStayOpenSoThatAnErrorSeenBySqliteIsReportedHereToo() throws IOException {
+    void databaseAndWalStayOpenSoThatSyncAlsoReportsErrorsSeenBySqlite() throws IOException {
         log.open();
         log.sync();
         log.sync();
@@ -78,7 +78,7 @@ class SqliteWalTest {
     }
 
     @Test
-    void logThatSqliteRecreatedIsTheOneThatIsSynced() throws IOException {
+    void syncUsesTheNewWalAfterSqliteRecreatesIt() throws IOException {
         log.open();
         Files.delete(file);
         log.open();

@@ -150,7 +150,7 @@ public abstract class StoreConformance extends StoreFixture {
         assertThat(get("a")).isEmpty();
     }
 
-    /** etcd does not detect this overlap. */
+    /** etcd does not detect that a delete without an upper bound overlaps a put. */
     @Test
     void aDeletionWithoutAnEndMayMeetAPut() {
         put("a", "1");

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class LatenciesTest {
     @Test
-    void aPercentileIsTheLatencyThatThisShareDoesNotExceed() {
+    void percentileIsTheLatencyThatTheGivenFractionOfSamplesDoesNotExceed() {
         Latencies odd = new Latencies();
         Latencies even = new Latencies();
         for (int millis = 1; millis <= 2000; millis++) {

@@ -89,7 +89,7 @@ class WebhooksTest {
 
     @Test
     @Order(1)
-    void itsMutationsWarningsAndRejectionsReachTheClient() {
+    void webhookMutationsWarningsAndRejectionsReachTheClient() {
         operator.registerAdmission();
 
         Shell.Outcome made = server.tryKubectl("create", "configmap", "hall");
@@ -133,7 +133,7 @@ class WebhooksTest {
 
     @Test
     @Order(4)
-    void unreachableWebhookIsRemovedByTheCommandInTheError() {
+    void commandInTheErrorMessageRemovesAnUnreachableWebhook() {
         operator.close();
         for (String sort : new String[] {"mutating", "validating"}) {
             String error = server.tryKubectl("create", "configmap", "orphan").err();

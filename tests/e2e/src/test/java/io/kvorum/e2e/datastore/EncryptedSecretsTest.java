@@ -56,7 +56,7 @@ class EncryptedSecretsTest {
 
     @Test
     @Order(2)
-    void joiningAndRestartedServersHaveTheKey() {
+    void joiningAndRestartedServersHaveTheEncryptionKey() {
         cluster.start(
                 "h2",
                 List.of(

@@ -22,7 +22,7 @@ class ServersStartedTogetherTest {
     private final ServerCluster cluster = new ServerCluster(lab, List.of("--disable-agent", "--token=secret"));
 
     @Test
-    void theyFormOneClusterThoughTheFirstIsKilledWhileItMigratesToEtcd() {
+    void serversFormOneClusterEvenIfTheFirstIsKilledWhileMigratingToEtcd() {
         cluster.start("h1", List.of());
         for (String host : List.of("h2", "h3")) {
             cluster.start(host, List.of("--server", "https://%s:6443".formatted(lab.address("h1"))));

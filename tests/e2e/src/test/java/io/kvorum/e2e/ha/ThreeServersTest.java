@@ -214,7 +214,7 @@ class ThreeServersTest {
 
     @Test
     @Order(5)
-    void deletingItsNodeRemovesAServerWhichLogsTheReason() {
+    void serverIsRemovedWhenItsNodeIsDeletedAndLogsTheReason() {
         cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s");
 
         Await.until(

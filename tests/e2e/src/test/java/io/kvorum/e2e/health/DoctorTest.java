@@ -73,7 +73,7 @@ class DoctorTest {
 
     @Test
     @Order(1)
-    void twoServersAreAnEvenNumber() {
+    void reportsTwoServersAsAnEvenServerCount() {
         awaitFindings("h1", "server-count on a new host: the cluster has an even number of servers: 2");
     }
 
@@ -133,7 +133,7 @@ class DoctorTest {
 
     @Test
     @Order(6)
-    void findsAMissingSnapshotAndItsCommandSavesOne() {
+    void findsAMissingSnapshotAndTheSuggestedCommandSavesOne() {
         sh(
                 "h2",
                 "rm -f %s/* && touch -d '3 days ago' /var/lib/rancher/k3s/server/tls/server-ca.crt"
@@ -146,7 +146,7 @@ class DoctorTest {
 
     @Test
     @Order(7)
-    void findsWebhooksThatBlockWritesAndItsCommandsRemoveThem() {
+    void findsWebhooksThatBlockWritesAndTheSuggestedCommandsRemoveThem() {
         CLUSTER.apply(
                 "h1",
                 webhook("closed", "{url: 'https://127.0.0.1:9/'}", "configmaps") + "---\n"
@@ -168,7 +168,7 @@ class DoctorTest {
 
     @Test
     @Order(8)
-    void findsAMemberWithoutANodeAndItsCommandRemovesIt() {
+    void findsAMemberWithoutANodeAndTheSuggestedCommandRemovesIt() {
         CLUSTER.etcdctl(
                 "h1", "member", "add", "ghost", "--learner", "--peer-urls", "https://" + LAB.subnet() + ".99:2380");
         fix(awaitFindings(

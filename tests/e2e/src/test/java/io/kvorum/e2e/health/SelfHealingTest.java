@@ -59,7 +59,7 @@ class SelfHealingTest {
 
     @Test
     @Order(2)
-    void resultSurvivesAKillAndLeftoverFilesAreDeleted() throws IOException {
+    void restoreTestResultSurvivesAKillAndLeftoverFilesAreDeleted() throws IOException {
         cluster.kill("h1", "KILL");
         Await.until("the end of the server", LIMIT, () -> !cluster.isRunning("h1"));
         Path scratch = lab.path("h1", DATABASE + "restore-test");

@@ -123,7 +123,7 @@ class StatusPageBrowserTest {
 
     @Test
     @Order(3)
-    void objectTextStaysTextAndFitsAPhone() throws IOException {
+    void textFromObjectsIsNotRenderedAsHtmlAndFitsAPhoneScreen() throws IOException {
         cluster.apply("h1", """
                 apiVersion: v1
                 kind: Event

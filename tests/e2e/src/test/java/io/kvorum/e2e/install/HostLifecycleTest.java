@@ -83,7 +83,7 @@ final class HostLifecycleTest {
 
     @Test
     @Order(2)
-    void podsAreLimitedAndWeightedByTheirClass() {
+    void podsAreLimitedAndWeightedByTheirQosClass() {
         long capacityKib = Long.parseLong(root("awk '$1 == \"MemTotal:\" { print $2 }' /proc/meminfo"));
         String till = root("kubectl get pod till -o jsonpath={.metadata.uid}").replace('-', '.');
 

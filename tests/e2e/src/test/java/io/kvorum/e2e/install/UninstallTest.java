@@ -53,7 +53,7 @@ final class UninstallTest {
     }
 
     @Test
-    void theDataDirectoryIsKnownFromTheInstallation() {
+    void uninstallReadsTheDataDirectoryFromTheServiceEnvironmentFile() {
         run("echo 'K3S_DATA_DIR=\"%s\"' >/etc/systemd/system/k3s.service.env".formatted(DISK));
 
         uninstall("");
@@ -62,7 +62,7 @@ final class UninstallTest {
     }
 
     @Test
-    void killallAlsoKnowsTheDataDirectory() {
+    void killallReadsTheDataDirectoryFromTheServiceEnvironmentFile() {
         String mount = DISK + "/agent/containerd/tmpmounts/layer";
         run("mkdir -p %1$s; mount -t tmpfs layer %1$s".formatted(mount));
         run("echo 'K3S_DATA_DIR=\"%s\"' >/etc/systemd/system/k3s.service.env".formatted(DISK));
@@ -85,7 +85,7 @@ final class UninstallTest {
 
     /** It outlives the service, for the containers' sake. */
     @Test
-    void theContainerdOfThatDirectoryIsStopped() {
+    void uninstallStopsTheContainerdThatUsesTheDataDirectory() {
         lab.spawn(
                 "h1",
                 "runtime",

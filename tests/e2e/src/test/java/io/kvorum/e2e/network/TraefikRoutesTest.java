@@ -111,7 +111,7 @@ class TraefikRoutesTest {
     }
 
     @Test
-    void guardedRoutesKeepTheirPasswordHoweverRuleAndPathAreWritten() {
+    void protectedRoutesRequireTheirPasswordForEveryNotationOfRuleAndPath() {
         String route = "{match: 'Host(`app.example`)%s', services: [{name: echo, port: 80}], middlewares: [%s]}";
         String guarded = Stream.of(
                         " && PathRegexp(`^/report/(?P<id>[0-9]+)`)",
@@ -226,7 +226,7 @@ class TraefikRoutesTest {
     }
 
     @Test
-    void aRuleWithoutAHostDoesNotTakeThePathFromOtherHosts() {
+    void ruleWithoutAHostDoesNotOverrideTheRoutesOfOtherHosts() {
         server.kubectl("create", "ingress", "all", "--rule=/api*=echo:81");
         Await.until("the rule", SOON, () -> site.get("http://any.example/api").equals("other"));
 

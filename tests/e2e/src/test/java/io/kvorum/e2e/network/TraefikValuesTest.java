@@ -48,7 +48,7 @@ class TraefikValuesTest {
     }
 
     @Test
-    void aGuardAtAnEntryPointActsAndSurvivesRejectedValues() {
+    void entryPointAllowListAppliesAndIsKeptWhenNewValuesAreRejected() {
         site.traefikObject("Middleware", "lan", "{ipAllowList: {sourceRange: [192.0.2.0/24]}}");
         site.configure("""
                 ports: {websecure: {middlewares: [default-lan@kubernetescrd], asDefault: true}}
@@ -69,7 +69,7 @@ class TraefikValuesTest {
     }
 
     @Test
-    void redirectionsExternalNamesLogsMetricsAndTlsSettingsAct() {
+    void redirectExternalNameLogMetricAndTlsValuesTakeEffect() {
         site.selfSigned("store");
         site.system(
                         "create",
@@ -141,7 +141,7 @@ class TraefikValuesTest {
     }
 
     @Test
-    void furtherEntryPointsCarryTcpAndUdp() {
+    void additionalEntryPointsForwardTcpAndUdp() {
         lab.spawn(
                 "h1",
                 "udp",
@@ -318,7 +318,7 @@ class TraefikValuesTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void disablingLeavesNothingThatBlocksAnotherTraefik() {
+    void disablingTraefikLeavesNoObjectsThatBlockAnotherTraefikInstallation() {
         site.traefikObject("Middleware", "kept", "{compress: {}}");
         server.kill("TERM");
         Await.until("the end of the server", SOON, () -> !server.isRunning());

@@ -256,7 +256,7 @@ class AgentsTest {
 
     @Test
     @Order(8)
-    void anImageThatOneNodeHasStartsOnAnotherWithoutARegistry(@TempDir Path directory) {
+    void imagePresentOnOneNodeRunsOnAnotherNodeWithoutARegistry(@TempDir Path directory) {
         Path archive = directory.resolve("till.tar");
         String image = "shop.example/tools/till:1";
         Path maker = Lab.repository().resolve("tests/lab/mkimage");

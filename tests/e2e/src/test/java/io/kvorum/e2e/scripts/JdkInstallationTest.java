@@ -53,7 +53,7 @@ final class JdkInstallationTest {
     }
 
     @Test
-    void packageOfTheDistributionComesFirst() throws IOException {
+    void jdkPackageOfTheLinuxDistributionIsPreferred() throws IOException {
         program("apt-cache", "echo '  Candidate: 25.0.5+8-1'");
         program("micromamba", "exit 1");
 
@@ -61,14 +61,14 @@ final class JdkInstallationTest {
     }
 
     @Test
-    void condaForgeIsUsedWhereTheDistributionHasNone() throws IOException {
+    void condaForgeIsUsedIfTheDistributionHasNoJdkPackage() throws IOException {
         program("micromamba", "mkdir -p .cache/jdk/lib; cp -a jdk .cache/jdk/lib/jvm");
 
         assertThat(needJava().expectSuccess()).endsWith("/.cache/jdk/lib/jvm\n");
     }
 
     @Test
-    void otherwiseTheCommandToRunIsPrinted() {
+    void installCommandIsPrintedIfNoJdkCanBeInstalled() {
         assertThat(needJava().expectFailure()).contains("run this as root", "curl -fL https://api.adoptium.net/");
     }
 }

@@ -271,7 +271,7 @@ class OneServerTest {
     }
 
     @Test
-    void endlessLineOnAnyListenerDoesNotStopTheServer() {
+    void unterminatedRequestLineOnAnyListenerDoesNotStopTheServer() {
         String listing = lab.exec("h1", SOON, "ss", "-Hltnp").expectSuccess();
         List<String> listeners = listing.lines()
                 .filter(line -> line.contains("\"java\""))
@@ -302,7 +302,7 @@ class OneServerTest {
     }
 
     @Test
-    void podWhoseVariablesExplodeFailsAlone() {
+    void excessiveVariableExpansionFailsOnlyThatPod() {
         server.apply("""
                 apiVersion: v1
                 kind: Pod
@@ -381,7 +381,7 @@ class OneServerTest {
     }
 
     @Test
-    void aSingleServerServesUpstreamsEtcdctlAndOurs() {
+    void singleServerWorksWithUpstreamAndBundledEtcdctl() {
         String tls = "/var/lib/rancher/k3s/server/tls/etcd/";
         List<String> real = List.of(
                 "env",

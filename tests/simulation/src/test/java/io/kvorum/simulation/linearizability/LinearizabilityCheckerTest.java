@@ -80,7 +80,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void validRegisterHistoriesPassAndFailWithOneWrongRead() {
+    void validRegisterHistoriesPassButFailOnceOneReadIsWrong() {
         for (int seed = 0; seed < 200; seed++) {
             List<Call<Register.Input, Register.Output>> history = played(new Random(seed));
             assertThat(checker.check(history)).as("seed %d", seed).isInstanceOf(CheckResult.Linearizable.class);

@@ -13,12 +13,12 @@ import java.time.Duration;
 
 /** Counts and times webhooks and policies under upstream's names. Thread-safe. */
 public final class DynamicAdmissionMetrics {
-    /** A webhook may return any code. */
+    /** The highest status code in the metrics. The limit is needed because a webhook may return any code. */
     private static final int HIGHEST_CODE = 600;
 
     private final RecentSeries<CounterDataPoint> calls;
     private final RecentSeries<DistributionDataPoint> callDuration;
-    /** Gauges, because the library appends {@code _total} to the name of a counter. */
+    /** The rejection counts. They are gauges, because the Prometheus library appends {@code _total} to the name of a counter. */
     private final RecentSeries<GaugeDataPoint> rejections;
 
     private final RecentSeries<GaugeDataPoint> failedOpen;

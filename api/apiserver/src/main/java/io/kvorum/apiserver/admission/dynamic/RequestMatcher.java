@@ -16,7 +16,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Matches one request against webhooks and policies. Lookups happen only after a rule matches, and are cached. Not thread-safe. */
 public final class RequestMatcher {
-    /** Exempt, so that a webhook or policy that rejects everything can still be repaired. */
+    /**
+     * The API group that is exempt from webhooks and policies, so that a webhook or policy that rejects everything can still be
+     * repaired.
+     */
     private static final String EXEMPT_GROUP = "admissionregistration.k8s.io";
 
     private final AdmissionRequest request;
@@ -80,7 +83,7 @@ public final class RequestMatcher {
         return object != null && selector.matches(Tree.textMap(object, "metadata", "labels"));
     }
 
-    /** A cluster-scoped object other than a Namespace always matches. */
+    /** Returns true if the selector matches the request's namespace. A cluster-scoped object other than a Namespace always matches. */
     private boolean isNamespaceMeant(LabelSelector selector) {
         boolean isNamespace = request.type().id().equals(KnownResources.NAMESPACES);
         if (selector.isEverything() || (!isNamespace && request.namespace().isEmpty())) {

@@ -65,7 +65,7 @@ public final class RequestObject {
         });
     }
 
-    /** A patch is presented as the resulting update or create. */
+    /** Adds the request's options. A patch is presented as the update or create that results from it. */
     private static void putOptions(ObjectNode request, AdmissionRequest asked) {
         String kind = switch (asked.operation()) {
             case CREATE -> "CreateOptions";

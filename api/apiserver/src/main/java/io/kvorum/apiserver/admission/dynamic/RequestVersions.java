@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Converts a request to the API versions that webhooks and policies expect, and their mutations back. A write to the scale subresource
- * is presented as a Scale, although the parent object is written. Not thread-safe.
+ * Converts a request to the API versions that webhooks and policies expect, and converts the mutated objects back. A write to the scale
+ * subresource is presented as a Scale, although the parent object is written. Not thread-safe.
  */
 public final class RequestVersions {
     private final AdmissionRequest asked;
@@ -65,7 +65,10 @@ public final class RequestVersions {
         }
     }
 
-    /** A subresource may have its own kind, such as Binding, which is the same in all versions. */
+    /**
+     * Returns true if the object has the resource's own kind. A subresource may have another kind, such as Binding, which is the same in
+     * all versions.
+     */
     private static boolean isWhole(ObjectNode object, ResourceType type) {
         return Tree.text(object, "kind").equals(type.kind());
     }

@@ -47,7 +47,10 @@ record Rule(
         return wanted.contains(ALL) || wanted.contains(value);
     }
 
-    /** A resource name does not match its subresources. */
+    /**
+     * Returns true if the rule's entry matches the resource and subresource. A plain resource name does not match the resource's
+     * subresources.
+     */
     private static boolean names(String wanted, String resource, String subresource) {
         int slash = wanted.indexOf('/');
         String first = slash < 0 ? wanted : wanted.substring(0, slash);

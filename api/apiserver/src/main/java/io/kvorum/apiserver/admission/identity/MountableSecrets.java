@@ -15,7 +15,7 @@ record MountableSecrets(String account, Set<String> secrets, Set<String> pullSec
     private static final String ANNOTATION = "kubernetes.io/enforce-mountable-secrets";
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "True", "TRUE");
 
-    /** Empty if the account does not restrict Secrets. */
+    /** Returns the Secrets that the ServiceAccount allows; empty if the account does not restrict Secrets. */
     static Optional<MountableSecrets> of(JsonNode account) {
         return Optional.of(account)
                 .filter(_ -> TRUE.contains(Tree.text(account, "metadata", "annotations", ANNOTATION)))
@@ -29,7 +29,7 @@ record MountableSecrets(String account, Set<String> secrets, Set<String> pullSec
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The first reference of a new pod that is not allowed. */
+    /** Returns the violation for a new pod's first reference to a Secret that is not allowed. */
     Optional<String> violationOfPod(JsonNode spec) {
         Stream<String> volumes = Tree.objects(spec, "volumes").stream()
                 .filter(volume -> volume.has("secret"))

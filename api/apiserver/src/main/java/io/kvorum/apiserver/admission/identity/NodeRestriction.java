@@ -129,7 +129,10 @@ public final class NodeRestriction implements AdmissionPlugin {
         }
     }
 
-    /** The node authorizer grants access to everything that {@link PodReferences} finds, so a mirror pod may have none of it. */
+    /**
+     * Returns the kind of an object that the pod references, if any. The node authorizer grants access to every object that {@link
+     * PodReferences} finds, so a mirror pod must not reference any.
+     */
     private static Optional<String> referencedKind(ObjectNode pod) {
         PodReferences references = PodReferences.of(pod);
         List<ObjectNode> volumes = Tree.objects(pod, "spec", "volumes");
@@ -170,7 +173,8 @@ public final class NodeRestriction implements AdmissionPlugin {
         if (changesTaints) {
             throw AdmissionRequests.forbidden(request, "node \"%s\" is not allowed to modify taints".formatted(node));
         }
-        // The garbage collector would delete the Node, which the node itself may not.
+        // An owner reference could make the garbage collector delete the Node, which the node itself is not allowed to
+        // do.
         if (!Tree.list(object, "metadata", "ownerReferences").equals(Tree.list(old, "metadata", "ownerReferences"))) {
             throw AdmissionRequests.forbidden(
                     request, "node \"%s\" is not allowed to modify ownerReferences".formatted(node));

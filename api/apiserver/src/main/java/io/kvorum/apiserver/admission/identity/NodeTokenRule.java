@@ -55,7 +55,7 @@ final class NodeTokenRule {
                 .map(source -> source.path("serviceAccountToken"));
     }
 
-    /** The empty string stands for the API server's own audience. */
+    /** Returns the token audiences that the pod's volumes request. The empty string stands for the API server's own audience. */
     private Stream<String> audiences(ObjectNode pod) {
         Stream<JsonNode> ofDrivers = Tree.objects(pod, "spec", "volumes").stream()
                 .flatMap(volume -> csiDriver(pod, volume).stream())

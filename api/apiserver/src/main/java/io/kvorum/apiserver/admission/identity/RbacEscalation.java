@@ -44,7 +44,7 @@ public final class RbacEscalation implements AdmissionPlugin {
         }
     }
 
-    /** The garbage collector must be able to remove owner references and finalizers. */
+    /** Returns true if the request changes only owner references and finalizers, which the garbage collector must be able to remove. */
     private static boolean changesOnlyGarbageCollection(AdmissionRequest request) {
         return request.old() != null
                 && withoutGarbageCollection(request.old())

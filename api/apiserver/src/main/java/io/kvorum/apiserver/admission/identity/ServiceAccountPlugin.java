@@ -25,7 +25,7 @@ public final class ServiceAccountPlugin implements AdmissionPlugin {
     private static final int TOKEN_SECONDS = 3607;
 
     private static final int READABLE = 0644;
-    /** The default service account is created shortly after its namespace. */
+    /** The number of attempts to find the default service account, which is created shortly after its namespace. */
     private static final int ATTEMPTS = 10;
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);

@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sets the default StorageClass on claims, and the default IngressClass on Ingresses, that name none. Thread-safe. */
+/**
+ * Sets the default StorageClass on claims that name no class, and the default IngressClass on Ingresses that name no class. Thread-safe.
+ */
 public final class DefaultClass implements AdmissionPlugin {
     private static final GroupVersionResource INGRESSES =
             new GroupVersionResource("networking.k8s.io", "v1", "ingresses");

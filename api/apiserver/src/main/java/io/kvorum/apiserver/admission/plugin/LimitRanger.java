@@ -32,7 +32,7 @@ public final class LimitRanger implements AdmissionPlugin {
         this.objects = objects;
     }
 
-    /** Records the applied defaults in an annotation. */
+    /** Applies the defaults of the LimitRanges, and records the applied defaults in an annotation. */
     @Override
     public void change(AdmissionRequest request) {
         if (!AdmissionRequests.isNew(request, KnownResources.PODS)) {
@@ -125,7 +125,10 @@ public final class LimitRanger implements AdmissionPlugin {
                 && request.subresource().equals("resize");
     }
 
-    /** A claim with unchanged requests must stay updatable under limits that were added later. */
+    /**
+     * Returns true if the claim is new or its storage request has changed. A claim with unchanged requests must stay updatable under
+     * limits that were added later.
+     */
     private static boolean isNewRequestOfClaim(AdmissionRequest request) {
         return AdmissionRequests.isNew(request, KnownResources.VOLUME_CLAIMS)
                 || (request.operation() == Operation.UPDATE

@@ -9,7 +9,7 @@ import io.kvorum.kinds.Validation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sends the warnings that an object's kind has for it, even if a later plugin rejects the object. Thread-safe. */
+/** Sends the client the kind-specific warnings about an object, even if a later plugin rejects the object. Thread-safe. */
 public final class ObjectWarnings implements AdmissionPlugin {
     private final ServedKinds kinds;
 

@@ -35,7 +35,7 @@ public final class PodTopologyLabels implements AdmissionPlugin {
         }
     }
 
-    /** Keeps existing labels, because selectors may depend on them. */
+    /** Adds the node's zone and region labels to the object. Keeps existing labels, because selectors may depend on them. */
     private void label(ObjectNode object, String nodeName) {
         if (nodeName.isEmpty()) {
             return;

@@ -14,7 +14,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Adds a RuntimeClass's overhead and scheduling constraints to a pod. Thread-safe. */
 public final class RuntimeClassPlugin implements AdmissionPlugin {
-    /** Merging compares all pairs, so a longer list only loses its exact duplicates. */
+    /**
+     * The maximum number of tolerations that are merged. Merging compares all pairs, so only exact duplicates are removed from a longer
+     * list.
+     */
     private static final int MAX_MERGED_TOLERATIONS = 200;
 
     private final ClusterObjects objects;

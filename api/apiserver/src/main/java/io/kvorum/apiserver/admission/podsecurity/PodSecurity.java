@@ -63,7 +63,7 @@ public final class PodSecurity implements AdmissionPlugin {
         return settings.exemption(request, Tree.text(pod, "spec", "runtimeClassName"));
     }
 
-    /** Labels that an earlier release accepted may stay. */
+    /** Validates the Pod Security labels of a namespace. Labels that an earlier release accepted may stay. */
     private static void checkLabels(AdmissionRequest request) {
         if (request.operation() != Operation.CREATE && request.operation() != Operation.UPDATE) {
             return;
@@ -103,7 +103,7 @@ public final class PodSecurity implements AdmissionPlugin {
         };
     }
 
-    /** Images are the only mutable part of a container. */
+    /** Returns the images of the pod's containers. The image is the only mutable part of a container. */
     private static List<String> images(JsonNode pod) {
         return containers(pod).stream()
                 .map(each -> each.path("name").asString("") + "="
@@ -125,7 +125,10 @@ public final class PodSecurity implements AdmissionPlugin {
         return violation(request, "warn").stream().toList();
     }
 
-    /** Existing pods keep running, but could not be recreated. */
+    /**
+     * Returns warnings for the existing pods that violate the namespace's new level. These pods keep running, but could not be
+     * recreated.
+     */
     private List<String> ofPodsThatAreThere(AdmissionRequest request) {
         PodSecurityLevel level = PodSecurityLevel.of(AdmissionRequests.object(request), "enforce", settings);
         PodSecurityLevel before = PodSecurityLevel.of(AdmissionRequests.old(request), "enforce", settings);

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A level of the Pod Security Standards as one release of Kubernetes defined it; immutable.
+ * A level of the Pod Security Standards as one Kubernetes release defined it. Immutable.
  *
- * @param minor of that release, 1.{@code minor}; {@link #LATEST} for this one
+ * @param minor the minor version of that release, 1.{@code minor}; {@link #LATEST} for the current release
  */
 record PodSecurityLevel(String name, int minor) {
     static final String LABELS = "pod-security.kubernetes.io/";
@@ -22,8 +22,8 @@ record PodSecurityLevel(String name, int minor) {
     private static final Pattern VERSION = Pattern.compile("v1\\.(0|[1-9][0-9]{0,4})");
 
     /**
-     * Returns the level for a mode from the namespace's labels, or else from the settings. An invalid stored label means the strictest
-     * level for enforce. Without a label, warn follows enforce.
+     * Returns the level for a mode from the namespace's labels, or else from the settings. For the enforce mode, an invalid stored label
+     * means the strictest level. Without its own label, the warn mode follows the enforce level.
      */
     static PodSecurityLevel of(JsonNode namespace, String mode, PodSecuritySettings settings) {
         PodSecurityLevel own = new PodSecurityLevel(name(namespace, mode, settings), minor(namespace, mode, settings));

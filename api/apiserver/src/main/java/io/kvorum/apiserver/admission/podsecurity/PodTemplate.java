@@ -23,7 +23,7 @@ final class PodTemplate {
 
     private PodTemplate() {}
 
-    /** Empty if the request's object has no template. */
+    /** Returns the pod template of the request's object; empty if the object has no template. */
     static Optional<ObjectNode> of(AdmissionRequest request) {
         return Optional.ofNullable(PATHS.get(request.type().id().qualified()))
                 .filter(_ -> request.subresource().isEmpty())

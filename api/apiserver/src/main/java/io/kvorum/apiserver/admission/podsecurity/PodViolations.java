@@ -34,7 +34,7 @@ final class PodViolations {
         return List.copyOf(messages);
     }
 
-    /** Does nothing without a detail. */
+    /** Records a failed check, unless the detail is empty. */
     void add(String check, String detail) {
         if (!detail.isEmpty()) {
             checks.add(check);
@@ -42,7 +42,7 @@ final class PodViolations {
         }
     }
 
-    /** Does nothing without violators. */
+    /** Records a failed check, unless {@code violators} is empty. */
     void add(String check, String violators, String advice) {
         add(check, sentence(violators, advice));
     }
@@ -54,12 +54,12 @@ final class PodViolations {
                 PodSecurity.containers(pod).stream().filter(violates).toList());
     }
 
-    /** As {@link #containers}, by their security contexts. */
+    /** Names the violating containers like {@link #containers}, but tests each container's security context. */
     String contexts(Predicate<JsonNode> violates) {
         return containers(each -> violates.test(each.path("securityContext")));
     }
 
-    /** As {@link #contexts}, including the pod's own. */
+    /** Names the violators like {@link #contexts}, and also tests the pod's security context. */
     String podAndContexts(Predicate<JsonNode> violates) {
         return join(" and ", violates.test(podContext()) ? "pod" : "", contexts(violates));
     }
@@ -81,7 +81,7 @@ final class PodViolations {
         return violators.isEmpty() ? "" : violators + " " + advice;
     }
 
-    /** For example {@code volumes "a", "b"}; empty for none. */
+    /** Returns the noun followed by the quoted names, such as {@code volumes "a", "b"}; empty for an empty list. */
     static String named(String noun, List<? extends JsonNode> things) {
         List<String> names =
                 things.stream().map(each -> Tree.text(each, "name")).toList();
@@ -92,7 +92,7 @@ final class PodViolations {
         return things.size() == 1 ? noun : noun + "s";
     }
 
-    /** The form of "use" for the result of {@link #named}. */
+    /** Returns "use" or "uses", whichever agrees with the result of {@link #named}. */
     static String use(String named) {
         return named.contains("\", \"") ? "use " : "uses ";
     }

@@ -136,7 +136,7 @@ final class RestrictedStandard {
         }
     }
 
-    /** Names the containers for which neither they nor the pod set a field. */
+    /** Names the containers for which the field is set neither on the container nor on the pod. */
     private String unset(String field) {
         String containers = found.contexts(context -> !Tree.has(context, field));
         return containers.isEmpty() || Tree.has(found.podContext(), field) ? "" : "pod or " + containers;

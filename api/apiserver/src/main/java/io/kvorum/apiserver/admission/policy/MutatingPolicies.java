@@ -45,7 +45,7 @@ final class MutatingPolicies implements AdmissionPlugin {
         }
     }
 
-    /** A policy is reinvoked only if its reinvocationPolicy requests it. */
+    /** Applies a matching policy. A policy is reinvoked only if its reinvocationPolicy requests reinvocation. */
     private void ask(Concerned concerned) {
         Reinvocation again = concerned.request().context().reinvocation();
         String id = "policy/%s/%s"

@@ -33,7 +33,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
     private final Registry registry;
     private final ClusterObjects objects;
     private final Map<String, ObjectNode> unchecked = new TreeMap<>();
-    /** Capacity one: it only signals that something changed. */
+    /** Signals that something changed, so a capacity of one is enough. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
 
     private final Thread worker = Thread.ofVirtual().name("policy-type-checks").unstarted(this::run);
@@ -107,7 +107,10 @@ public final class PolicyTypeChecks implements AutoCloseable {
                 path, WriteScope.STATUS, current -> withFindings(current, policy, findings), WriteOptions.PLAIN);
     }
 
-    /** Skips a policy that has changed since, because it is checked again, or that another server has already checked. */
+    /**
+     * Returns the policy with the findings in its status. Skips a policy that has changed since the check, because it will be checked
+     * again, and a policy that another server has already checked.
+     */
     private static ObjectNode withFindings(ObjectNode current, ObjectNode checked, ObjectNode findings) {
         boolean isSame = Tree.at(current, "spec").equals(Tree.at(checked, "spec"));
         if (isSame && !isChecked(current)) {

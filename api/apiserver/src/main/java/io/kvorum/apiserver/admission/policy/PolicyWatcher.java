@@ -47,7 +47,7 @@ final class PolicyWatcher implements AutoCloseable {
         followings.forEach(Following::close);
     }
 
-    /** Unchanged policies keep their compiled expressions. */
+    /** Publishes the bound policies. Unchanged policies keep their compiled expressions. */
     private void publish() {
         Map<String, List<Binding>> byPolicy = new TreeMap<>();
         for (ObjectNode each : bindings.values()) {
@@ -68,7 +68,7 @@ final class PolicyWatcher implements AutoCloseable {
         inForce = List.copyOf(bound);
     }
 
-    /** Listener for one of the two kinds; each has its own thread. */
+    /** Receives the changes of either the policies or their bindings. Each of the two listeners has its own thread. */
     private final class Keeper implements ClusterObjects.Listener {
         private final Map<String, ObjectNode> objects;
         private boolean hasAll;

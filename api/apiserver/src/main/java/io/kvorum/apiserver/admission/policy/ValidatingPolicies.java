@@ -101,7 +101,7 @@ final class ValidatingPolicies implements AdmissionPlugin {
             }
         }
 
-        /** An evaluation error fails the validation, unless the failurePolicy is Ignore. */
+        /** Handles an evaluation error, which fails the validation unless the failurePolicy is Ignore. */
         private void unanswered(int index, String why, EvaluationFailed failure, long start) {
             Finding finding = new Finding(index, why, "", error(failure), since(start));
             if (concerned.policy().mayFail()) {
@@ -141,7 +141,10 @@ final class ValidatingPolicies implements AdmissionPlugin {
                     : plain;
         }
 
-        /** An evaluation error is handled by the policy's {@code failurePolicy}, not by the binding's actions. */
+        /**
+         * Evaluates an audit annotation. An evaluation error is handled by the policy's {@code failurePolicy}, not by the binding's
+         * actions.
+         */
         private void note(String key, Expression value) {
             try {
                 Object text = value.evaluate(values, budget);

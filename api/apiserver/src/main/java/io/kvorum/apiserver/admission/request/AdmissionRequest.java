@@ -32,12 +32,12 @@ public record AdmissionRequest(
                 operation, other, subresource, namespace, name, newObject, oldObject, caller, context);
     }
 
-    /** As {@link #name}, but also for each object of a deleted collection. */
+    /** Returns the object's name. Unlike {@link #name}, it is also set for each object of a deleted collection. */
     public String objectName() {
         return name.isEmpty() && old != null ? Tree.text(old, "metadata", "name") : name;
     }
 
-    /** The name in a rejection. */
+    /** Returns the object's name as a rejection message shows it. */
     public String displayName() {
         if (!name.isEmpty()) {
             return name;

@@ -37,7 +37,9 @@ public final class AdmissionRequests {
         return ApiException.forbidden(request.type().id(), request.displayName(), why);
     }
 
-    /** For validation that depends on other objects or on the server's settings. */
+    /**
+     * Rejects the request if there are validation errors. Used for validation that depends on other objects or on the server's settings.
+     */
     public static void requireValid(AdmissionRequest request, ValidationErrors problems) {
         if (problems.count() > 0) {
             throw ApiException.invalid(

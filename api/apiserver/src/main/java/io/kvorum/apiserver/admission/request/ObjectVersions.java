@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Caches a request's object in other API versions until it changes, because a conversion may call a webhook. One instance per write
- * attempt. Not thread-safe.
+ * Caches the conversions of a request's object to other API versions until the object changes, because a conversion may call a webhook.
+ * One instance per write attempt. Not thread-safe.
  */
 public final class ObjectVersions {
     private @Nullable ObjectNode source;

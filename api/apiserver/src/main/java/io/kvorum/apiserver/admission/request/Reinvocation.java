@@ -22,12 +22,12 @@ public final class Reinvocation {
         return isSecondRound;
     }
 
-    /** Returns true if it runs in this pass. */
+    /** Returns true if the webhook or policy with this ID runs in the current pass. */
     public boolean isDue(String id) {
         return !isSecondRound || due.contains(id);
     }
 
-    /** Records that it has seen the current object and requests reinvocation. */
+    /** Records that the webhook or policy with this ID has seen the current object and requests reinvocation. */
     public void saw(String id) {
         seen.add(id);
     }

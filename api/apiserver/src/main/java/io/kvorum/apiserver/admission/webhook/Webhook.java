@@ -73,7 +73,7 @@ final class Webhook {
         return wanted.compareTo(LONGEST) > 0 ? LONGEST : wanted;
     }
 
-    /** Returns true if it supports dry-run requests. */
+    /** Returns true if the webhook supports dry-run requests. */
     boolean takesDryRun() {
         return List.of("None", "NoneOnDryRun").contains(Tree.text(tree, "sideEffects"));
     }
@@ -82,7 +82,7 @@ final class Webhook {
         return Tree.text(tree, "reinvocationPolicy").equals("IfNeeded");
     }
 
-    /** Returns the first AdmissionReview version that both sides support. */
+    /** Returns the first AdmissionReview version that both the webhook and this server support. */
     String reviewVersion() {
         return Tree.texts(tree, "admissionReviewVersions").stream()
                 .filter(KNOWN_REVIEWS::contains)

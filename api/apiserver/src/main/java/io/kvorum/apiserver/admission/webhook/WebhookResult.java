@@ -54,7 +54,7 @@ record WebhookResult(
     /**
      * Forwards the webhook's warnings and audit annotations.
      *
-     * @throws ApiException if it denied the request
+     * @throws ApiException if the webhook denied the request
      */
     void conclude(AdmissionContext context) {
         notes.forEach(context::note);

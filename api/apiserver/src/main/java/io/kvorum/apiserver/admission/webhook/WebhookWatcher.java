@@ -31,7 +31,7 @@ final class WebhookWatcher implements AutoCloseable {
         following = objects.follow(resource, new Keeper());
     }
 
-    /** Sorted by configuration name, then in declaration order. */
+    /** Returns the current webhooks, sorted by configuration name and then in declaration order. */
     List<Webhook> webhooks() {
         return webhooks;
     }
@@ -47,7 +47,7 @@ final class WebhookWatcher implements AutoCloseable {
         }
     }
 
-    /** Called by one thread at a time. */
+    /** Receives the changes of webhook configurations, from one thread at a time. */
     private final class Keeper implements ClusterObjects.Listener {
         @Override
         public void replaced(List<ObjectNode> all) {

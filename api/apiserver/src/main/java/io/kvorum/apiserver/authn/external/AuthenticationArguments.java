@@ -143,7 +143,7 @@ public final class AuthenticationArguments {
         return algorithms;
     }
 
-    /** By default, names that are unique only per issuer are prefixed with its URL. */
+    /** Returns the mapping of the user name. By default, names that are unique only per issuer are prefixed with the issuer's URL. */
     private static ClaimValue username(Arguments arguments, String url) {
         String claim = arguments.text("oidc-username-claim").orElse("sub");
         String prefix = arguments.text("oidc-username-prefix").orElse(claim.equals("email") ? "" : url + "#");

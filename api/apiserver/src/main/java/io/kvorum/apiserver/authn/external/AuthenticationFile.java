@@ -168,7 +168,10 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
                 userRules);
     }
 
-    /** An unverified address could belong to anyone. With a plain claim mapping, this is checked automatically. */
+    /**
+     * Requires a verified email address, because an unverified address could belong to anyone. With a plain claim mapping, the
+     * verification is checked automatically.
+     */
     private static void requireVerifiedEmail(Section jwt, Section mappings) {
         String username = mappings.section("username").text("expression");
         boolean isChecked = username.contains("email_verified")

@@ -89,12 +89,12 @@ final class ConfigFileAuthenticator implements TokenAuthenticator {
         }
     }
 
-    /** Keeps the keys of an issuer that is temporarily unreachable. */
+    /** Returns the keys that were already fetched for the issuer, so that a temporarily unreachable issuer keeps its keys. */
     private static Optional<JsonWebKeys> keys(OpenIdIssuer issuer, List<OidcAuthenticator> before) {
         return before.stream().flatMap(each -> each.keysOf(issuer).stream()).findFirst();
     }
 
-    /** Issuer URLs are unique, so a token matches at most one. */
+    /** Authenticates the token with the issuer that it names. Issuer URLs are unique, so a token matches at most one issuer. */
     @Override
     public Optional<TokenResult> check(String token, List<String> audiences) {
         return issuers.stream()

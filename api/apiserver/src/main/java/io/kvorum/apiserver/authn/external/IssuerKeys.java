@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The signing keys of one issuer. A separate thread fetches them: at startup until it succeeds, then hourly, and when a token matches no
- * key. Thread-safe; start and close it once.
+ * The signing keys of one issuer. A separate thread fetches the keys: at startup until a fetch succeeds, then hourly, and when a token
+ * matches no key. Thread-safe; start and close it once.
  */
 final class IssuerKeys implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
@@ -52,7 +52,7 @@ final class IssuerKeys implements AutoCloseable {
         thread.start();
     }
 
-    /** Does not block. Empty until a fetch has succeeded. */
+    /** Returns the current keys without blocking; empty until a fetch has succeeded. */
     synchronized Optional<JsonWebKeys> known() {
         return Optional.ofNullable(keys);
     }

@@ -109,7 +109,10 @@ final class OidcAuthenticator implements TokenAuthenticator {
         }
     }
 
-    /** Rate-limited: helps to set up an issuer, but repeated invalid tokens cannot fill the disk. */
+    /**
+     * Logs a rejected token, which helps administrators to set up an issuer. The log is rate-limited, so that repeated invalid tokens
+     * cannot fill the disk.
+     */
     private void log(TokenRejected rejection) {
         long now = System.nanoTime();
         long before = lastLogged.get();
@@ -145,7 +148,7 @@ final class OidcAuthenticator implements TokenAuthenticator {
         return Instant.ofEpochSecond(Math.clamp(seconds, 0, Instant.MAX.getEpochSecond()));
     }
 
-    /** Refetches the keys if none matches, because the issuer may have rotated them. */
+    /** Verifies the token's signature. Refetches the keys if no key matches, because the issuer may have rotated its keys. */
     private void requireSignature(SignedToken token) throws TokenRejected {
         if (issuer.algorithms().stream().noneMatch(each -> each.name().equals(token.algorithm()))) {
             throw new TokenRejected(

@@ -42,7 +42,7 @@ final class TokenWebhook implements TokenAuthenticator {
     private final InstantSource clock;
     private final JsonCalls calls;
     private final Semaphore places = new Semaphore(MAX_CALLS);
-    /** Keyed by digest, so that tokens are not retained. */
+    /** The cached webhook responses, keyed by the token's digest so that tokens are not retained. */
     private final ExpiringCache<String, TokenResult> answers;
 
     TokenWebhook(Settings settings, InstantSource clock) {

@@ -115,7 +115,7 @@ class PodSecurityTest {
     }
 
     @Test
-    void invalidLabelIsRejectedAndEnforcesRestrictedIfStored() {
+    void invalidLabelIsRejectedAndAStoredInvalidLabelEnforcesRestricted() {
         ObjectNode wrong = namespace("'psa/enforce':'strict'");
 
         assertThatThrownBy(() -> check(KnownResources.NAMESPACES, wrong, null))

@@ -44,7 +44,10 @@ final class ClaimRules implements KindRules {
         }
     }
 
-    /** True if a claim without a class gets one, which must agree with the annotation that preceded the field. */
+    /**
+     * Returns true if the update sets a StorageClass on a claim that had no class. The class must agree with the legacy storage class
+     * annotation.
+     */
     private static boolean assignsClass(ObjectNode claim, ObjectNode before) {
         JsonNode assigned = Tree.at(claim, "spec", CLASS);
         JsonNode annotated = Tree.at(before, "metadata", "annotations", CLASS_ANNOTATION);
@@ -121,7 +124,7 @@ final class ClaimRules implements KindRules {
         }
     }
 
-    /** Reports the name at the path of its map if it is invalid. */
+    /** Validates a resource name, and reports an invalid name at the path of the map that contains it. */
     private static boolean isValidResource(String name, Field map) {
         List<String> complaints = Names.qualified(name);
         map.problems().invalid(map.place(), name, complaints);

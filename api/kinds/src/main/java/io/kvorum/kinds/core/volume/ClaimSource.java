@@ -14,7 +14,10 @@ final class ClaimSource {
 
     private ClaimSource() {}
 
-    /** Copies the field that is set to the other one. A source that {@code dataSource} does not support is dropped, as documented. */
+    /**
+     * Copies whichever of {@code dataSource} and {@code dataSourceRef} is set to the other field. A source that {@code dataSource} does
+     * not support is dropped, as documented.
+     */
     static void align(ObjectNode spec, JsonNode stored) {
         if (!Tree.text(spec, NEW, "namespace").isEmpty() && !Tree.has(stored, NEW)) {
             spec.remove(NEW); // cross-namespace sources are an alpha feature

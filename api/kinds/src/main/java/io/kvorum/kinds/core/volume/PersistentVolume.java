@@ -47,7 +47,7 @@ public final class PersistentVolume implements Kind {
                 .put(PHASE_TIME, Tree.text(object, "metadata", "creationTimestamp"));
     }
 
-    /** A time that the client sets itself is kept. */
+    /** Sets the time of the last phase transition, unless the client has set that time itself. */
     @Override
     public void stampStatus(ObjectNode next, ObjectNode old, Instant now) {
         ObjectNode status = ensureObject(next, "status");

@@ -123,7 +123,7 @@ public final class PersistentVolumeRules implements KindRules {
         }
     }
 
-    /** The stored affinity, with each beta label that the update replaces by its successor replaced too. */
+    /** Returns the stored node affinity, in which each beta label is replaced by its successor if the update makes the same replacement. */
     private static JsonNode withReplacedLabels(JsonNode stored, JsonNode wanted) {
         JsonNode result = stored.deepCopy();
         List<ObjectNode> before = expressions(result);

@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates the source of a PersistentVolume. Most sources have the same rules as in a pod. */
 public final class VolumeSourceRules {
-    /** The first that is present is validated, and the others are forbidden. */
+    /** The volume source fields. The first source that is present is validated, and the others are forbidden. */
     private static final List<String> SOURCES = List.of(
             "hostPath",
             "gcePersistentDisk",
@@ -139,7 +139,7 @@ public final class VolumeSourceRules {
         name.check(text -> Names.dns1123Subdomain(text.toLowerCase(Locale.ROOT)));
     }
 
-    /** Adding the Secret for expansion to a CSI source does not count as a change. */
+    /** Returns true if the update changes the volume source. Adding the Secret for expansion to a CSI source does not count as a change. */
     static boolean isChanged(JsonNode spec, JsonNode before) {
         return SOURCES.stream().anyMatch(name -> {
             JsonNode source = Tree.at(spec, name);

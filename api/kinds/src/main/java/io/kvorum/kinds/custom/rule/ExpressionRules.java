@@ -32,7 +32,7 @@ public final class ExpressionRules {
         return of(schema, schema, isResource);
     }
 
-    /** @param structure the schema that declares the types; it differs from the one with the rules inside an allOf */
+    /** @param structure the schema that declares the types; inside an allOf, it differs from the schema that has the rules */
     private static Optional<ExpressionRules> of(JsonNode schema, JsonNode structure, boolean isResource) {
         ExpressionRules rules = new ExpressionRules(schema, structure, isResource);
         boolean isEmpty = rules.own.isEmpty()
@@ -132,7 +132,7 @@ public final class ExpressionRules {
         }
     }
 
-    /** Only elements with keys can be correlated across an update. */
+    /** Evaluates the rules for the elements of a list. Only elements with keys can be correlated across an update. */
     private void array(ArrayNode array, Before before, ValidationPath at, Evaluation evaluation) {
         if (items == null) {
             return;

@@ -34,7 +34,7 @@ final class ValidationRule {
         this.self = self;
     }
 
-    /** @param message null where there is none, or none that can be computed */
+    /** @param message the message expression; null if the rule has none, or if the message cannot be computed */
     private record Compiled(
             ValueType self, Expression test, @Nullable Expression message) {}
 

@@ -21,7 +21,7 @@ public final class DownwardApiRules {
             "status.podIPs");
     private static final List<String> IN_VOLUMES =
             List.of("metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid");
-    /** Field labels of pods that neither use supports. */
+    /** The pod field labels that neither environment variables nor volumes support. */
     private static final List<String> OTHER_LABELS =
             List.of("spec.restartPolicy", "spec.schedulerName", "status.phase");
 

@@ -25,7 +25,7 @@ public final class Paths {
         noBacksteps(path);
     }
 
-    /** The kubelet keeps its own entries in a volume under names that begin with two dots. */
+    /** Validates the path of a file in a volume. The kubelet reserves names that begin with two dots for its own entries. */
     static void file(Field path) {
         path.require();
         descending(path);

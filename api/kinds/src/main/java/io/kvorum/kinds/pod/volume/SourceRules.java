@@ -57,7 +57,7 @@ public final class SourceRules {
                     "image",
                     List.of(),
                     source -> source.get("pullPolicy").oneOf(List.of("Always", "IfNotPresent", "Never"))));
-    /** The paths that upstream reports for a surplus source, where they are not the field's name. */
+    /** The paths that upstream reports for an extra source in a volume, for the sources whose path differs from the field name. */
     private static final Map<String, String> SURPLUS_PATHS = Map.of("cephfs", "cephFS", "downwardAPI", "downwarAPI");
 
     private static final List<String> HOST_PATH_TYPES = List.of(

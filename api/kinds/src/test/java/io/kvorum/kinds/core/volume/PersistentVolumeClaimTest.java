@@ -40,7 +40,7 @@ final class PersistentVolumeClaimTest {
     }
 
     @Test
-    void aClaimThatWasStoredWithOneOfTheFieldsCanStillBeChanged() {
+    void claimStoredWithOnlyDataSourceOrDataSourceRefCanStillBeUpdated() {
         ObjectNode stored = claim("'dataSource':" + SNAPSHOT);
         ObjectNode next = stored.deepCopy();
         kind.prepareUpdate(next, stored);

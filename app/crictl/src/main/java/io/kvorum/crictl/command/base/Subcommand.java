@@ -64,7 +64,7 @@ public abstract class Subcommand {
         }
     }
 
-    /** The embedded etcd, if this is its ID or an unambiguous prefix of it. */
+    /** Returns the embedded etcd if the argument is its container ID or an unambiguous prefix of that ID. */
     public final Optional<EtcdPseudoContainer> etcdNamed(String id) {
         Optional<EtcdPseudoContainer> etcd = session.etcd().filter(each -> each.isNamedBy(id));
         boolean clash = etcd.isPresent()
@@ -87,7 +87,7 @@ public abstract class Subcommand {
         return etcd;
     }
 
-    /** Runs the action for each ID, continues after failures, and then throws them together. */
+    /** Runs the action for each ID and continues after failures. Throws one exception for all failures at the end. */
     public final void forEach(List<String> ids, OneAct act) throws InterruptedException {
         List<String> complaints = new ArrayList<>();
         for (String id : ids) {

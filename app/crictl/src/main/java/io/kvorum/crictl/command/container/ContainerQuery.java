@@ -64,7 +64,10 @@ record ContainerQuery(
                 .toList();
     }
 
-    /** The embedded etcd is listed even if containerd is down, because a repair may need it. */
+    /**
+     * Returns the runtime's containers. The embedded etcd is listed even if containerd is down, because a repair may need access to
+     * etcd.
+     */
     private List<Container> fromRuntime(Session session) {
         Optional<String> obstacle = session.settings().runtime().obstacle();
         if (obstacle.isPresent() && session.etcd().isPresent()) {

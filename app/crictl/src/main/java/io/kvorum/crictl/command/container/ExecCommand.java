@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "--image, --label, --last, --latest, --name, --pod, --state"
         })
 public final class ExecCommand extends Subcommand {
-    /** The timeout of a synchronous command that sets none. */
+    /** The timeout of a synchronous command if {@code --timeout} is not set. */
     private static final Duration LONGEST = Duration.ofHours(1);
 
     @Mixin

@@ -136,7 +136,7 @@ public final class LogsCommand extends Subcommand {
         }
     }
 
-    /** A time without a zone is in the host's time zone. */
+    /** Returns the requested time. A time without a zone is interpreted in the host's time zone. */
     private Instant moment() {
         try {
             if (since.matches(".*(Z|[+-]\\d\\d:\\d\\d)")) {

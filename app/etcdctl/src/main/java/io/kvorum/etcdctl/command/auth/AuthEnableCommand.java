@@ -36,7 +36,7 @@ public final class AuthEnableCommand extends Subcommand {
         var _ = session.write(channel -> auth(channel).authEnable(request));
     }
 
-    /** Grants the role root to the user root, which enabling authentication requires, as upstream etcdctl does. */
+    /** Grants the root role to the root user, as upstream etcdctl does. Authentication cannot be enabled without this grant. */
     private void giveRoot() {
         AuthRoleAddRequest role =
                 AuthRoleAddRequest.newBuilder().setName("root").build();

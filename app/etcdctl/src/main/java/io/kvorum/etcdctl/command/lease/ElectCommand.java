@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code elect}: campaigns for leadership until interrupted, which is not a failure, or observes the leader. */
+/** The command {@code elect}: campaigns for leadership until interrupted, or observes the leader. An interruption is not a failure. */
 @Command(
         name = "elect",
         customSynopsis = "elect <election-name> [proposal]",

@@ -95,7 +95,7 @@ final class EtcdLock implements AutoCloseable {
         }
     }
 
-    /** Creates the key with this value, and waits until it is the oldest. */
+    /** Creates the key with this value, and waits until the key is the oldest of all contenders' keys. */
     void await(ByteString value) throws StatusException, InterruptedException {
         TxnResponse queued = enqueue(value);
         revision = queued.getSucceeded()
@@ -157,7 +157,7 @@ final class EtcdLock implements AutoCloseable {
         }
     }
 
-    /** Releases the lock. An interrupt is deferred until that is done. */
+    /** Releases the lock. An interrupt is deferred until the lock is released. */
     @Override
     public void close() {
         renewer.interrupt();

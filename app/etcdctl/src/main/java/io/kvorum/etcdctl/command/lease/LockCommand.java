@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code lock}: holds a lock while a command runs, or until interrupted, which is not a failure. */
+/** The command {@code lock}: holds a lock while a command runs, or until interrupted. An interruption is not a failure. */
 @Command(
         name = "lock",
         customSynopsis = "lock <lockname> [exec-command arg1 arg2 ...]",

@@ -88,7 +88,10 @@ public final class CheckPerfCommand extends Subcommand {
         }
     }
 
-    /** All writers share one HTTP/2 channel. Each takes the next time slot and writes in it. */
+    /**
+     * Runs the writers and returns their latencies. All writers share one HTTP/2 channel; each writer takes the next time slot and sends
+     * its write at that time.
+     */
     private Delays write(PerformanceLoad wanted) {
         Channel channel = session.wire().reachable();
         Delays delays = new Delays();

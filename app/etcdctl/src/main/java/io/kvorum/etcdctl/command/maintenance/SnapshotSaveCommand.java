@@ -59,7 +59,7 @@ public final class SnapshotSaveCommand extends Subcommand {
         }
     }
 
-    /** Returns the server's version. After a failure, an existing snapshot is unchanged. */
+    /** Saves the snapshot and returns the server's version. After a failure, an existing snapshot is unchanged. */
     private String save(Path file, Path part) {
         try {
             Files.deleteIfExists(part);

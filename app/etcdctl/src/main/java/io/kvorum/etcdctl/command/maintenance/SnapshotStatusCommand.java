@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 
 /**
  * The command {@code snapshot status}: reads a whole snapshot and prints its hash, revision, key count and size. A snapshot must match
- * its trailing checksum; a copy of a database file has none and is not verified.
+ * its trailing checksum; a copy of a database file has no checksum and is not verified.
  */
 @Command(
         name = "status",

@@ -64,7 +64,7 @@ public final class WatchCommand extends Subcommand {
         }
     }
 
-    /** Builds the watch request and the command, from the arguments after {@code --}. */
+    /** Builds the watch request and the command to run for each event. The command consists of the arguments after {@code --}. */
     WatchPlan plan(@Nullable List<String> behind) {
         demand(behind == null || !behind.isEmpty(), "bad number of arguments (found separator --, but no commands)");
         List<String> command = behind == null ? List.of() : behind;

@@ -22,7 +22,7 @@ public final class LogTail {
             long start = Math.max(0, channel.size() - MAX_BYTES);
             String text = new String(
                     Channels.newInputStream(channel.position(start)).readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
-            // The rest of a line could contain a secret without the name that identifies it.
+            // Drop the partial first line, which could contain a secret without the name that identifies it.
             return start == 0 ? text : text.replaceFirst("^[^\\n]*+\\n?", "");
         } catch (IOException e) {
             return "cannot read %s: %s\n".formatted(file, e);

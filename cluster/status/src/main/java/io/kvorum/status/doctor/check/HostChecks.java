@@ -80,7 +80,7 @@ final class HostChecks {
         return result.build("at least 256 MiB are available");
     }
 
-    /** Judges the nodes that were not measured by the conditions that their kubelets report. */
+    /** Checks the nodes that were not measured, using the conditions that their kubelets report. */
     private static void underPressure(
             ResultBuilder result,
             SortedMap<String, Fact<HostFacts>> hosts,

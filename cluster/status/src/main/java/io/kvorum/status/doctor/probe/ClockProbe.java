@@ -16,14 +16,17 @@ import java.util.List;
 
 /** Compares another node's clock with this host's. Stateless. */
 final class ClockProbe {
-    /** The first request includes the TLS handshake, so a later one is more precise. */
+    /** The number of requests per measurement. The first request includes the TLS handshake, so a later one is more precise. */
     private static final int SAMPLES = 3;
 
     private static final Duration HALF_SECOND = Duration.ofMillis(500);
 
     private ClockProbe() {}
 
-    /** Kubelets, and servers of earlier releases, reject the request, but their Date header gives the time to a second. */
+    /**
+     * Measures the node's clock offset. Kubelets and servers of earlier releases reject the request, but their Date header gives the
+     * time with a precision of one second.
+     */
     static Peer.ClockOffset measure(ClusterClient client, URI node, InstantSource clock)
             throws IOException, InterruptedException {
         List<Peer.ClockOffset> samples = new ArrayList<>();

@@ -85,7 +85,10 @@ public final class HostProbe {
         return new HostFacts.Uplink(device.getName(), device.getMTU());
     }
 
-    /** The file is unlinked as soon as it is open, so nothing remains even if the process is killed. */
+    /**
+     * Measures the fsync time with a temporary file. The file is unlinked as soon as it is open, so nothing remains even if the process
+     * is killed.
+     */
     private static HostFacts.Fsync fsync(Path directory) throws IOException {
         Path file = directory.resolve(".doctor-" + ProcessHandle.current().pid() + "-"
                 + Thread.currentThread().threadId());

@@ -10,7 +10,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads the servers that this node last knew from its data directory. Stateless. */
+/** Reads the last known servers from this node's data directory. Stateless. */
 public final class KnownServers {
     private static final String AGENT_FILE = "agent/etc/k3s-agent-load-balancer.json";
 
@@ -21,7 +21,10 @@ public final class KnownServers {
         return Optional.of(agentFile(dataDir).path("ServerURL").asString("")).filter(url -> !url.isEmpty());
     }
 
-    /** Returns the URLs of the other servers. Servers store them with the default port, and are assumed to share theirs. */
+    /**
+     * Returns the URLs of the other servers. A server stores these URLs with the default port, so the other servers are assumed to use
+     * the same port as this one.
+     */
     static List<URI> of(LocalNode local) {
         Path dataDir = local.host().dataDir();
         LocalNode.Server server = local.server();

@@ -12,7 +12,7 @@ final class PathMtu {
     private static final int SMALLEST_BYTES = 68;
 
     private static final int LARGEST_BYTES = 65535;
-    /** Enough that packet loss is rarely mistaken for a size limit. */
+    /** The number of attempts per packet size, enough that packet loss is rarely mistaken for a size limit. */
     private static final int ATTEMPTS = 5;
 
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
@@ -49,7 +49,8 @@ final class PathMtu {
                 failing = middle;
             }
         }
-        // If the first attempts were only lost, the search ends just below the limit.
+        // Test the limit again: if the first attempts failed only through packet loss, the search ends just below the
+        // limit.
         return failing == limitBytes && arrives.test(limitBytes) ? limitBytes : passing;
     }
 

@@ -88,7 +88,10 @@ final class PeerProbe {
         }
     }
 
-    /** A refusal also proves that UDP passes in both directions. Without a route, the packet would leave the cluster, so none is sent. */
+    /**
+     * Returns true if the node responds to a UDP packet through VXLAN. A refusal also proves that UDP passes in both directions. Sends
+     * no packet if there is no route, because the packet would leave the cluster.
+     */
     private static boolean respondsThroughVxlan(String address) throws IOException {
         int destination = ByteBuffer.wrap(InetAddress.ofLiteral(address).getAddress())
                 .order(ByteOrder.nativeOrder())

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Lists the admission webhooks, and tries dry-run writes through them. Thread-safe. */
 final class WebhookProbe {
-    /** Longer than the largest timeout of a webhook, which is 30 s. */
+    /** The timeout of a dry-run write. It is longer than the largest timeout of a webhook, which is 30 s. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(35);
 
     private static final Duration READ_LIMIT = Duration.ofSeconds(10);

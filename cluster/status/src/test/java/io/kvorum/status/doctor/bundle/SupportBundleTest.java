@@ -32,7 +32,7 @@ class SupportBundleTest {
     }
 
     @Test
-    void unknownSecretsAreRemovedByTheirForm() {
+    void unknownSecretsAreRemovedByPattern() {
         List<String> lines = List.of(
                 "joined with K10" + HASH + "::node:PLANTED",
                 "postgres://user:PLANTED@db:5432/k",

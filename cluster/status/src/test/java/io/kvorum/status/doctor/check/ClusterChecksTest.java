@@ -56,7 +56,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void unreachableMemberWithoutANodeIsToBeRemoved() {
+    void removalIsAdvisedForAnUnreachableMemberWithoutANode() {
         assertThat(MemberChecks.withoutNode("a", Fact.of(List.of(A, B)), NODE_A, new TreeMap<>(), List.of())
                         .findings())
                 .extracting(Finding::command)
@@ -77,7 +77,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void membersAreNotJudgedWithoutTheNodes() {
+    void membersAreNotCheckedIfTheNodeListIsUnavailable() {
         assertThat(MemberChecks.withoutNode("a", Fact.of(List.of(A)), Fact.unknown("down"), new TreeMap<>(), List.of())
                         .status())
                 .isEqualTo(Status.SKIPPED);

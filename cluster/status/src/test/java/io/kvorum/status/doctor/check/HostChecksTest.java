@@ -31,7 +31,7 @@ class HostChecksTest {
     }
 
     @Test
-    void unreachableServerIsSkippedNotPassed() {
+    void checksOfAnUnreachableServerAreReportedAsSkipped() {
         var hosts = withFsync(1);
         hosts.put("b", Fact.unknown("no response"));
         assertThat(List.of(HostChecks.fsync(hosts), HostChecks.snapshots(hosts)))
@@ -42,7 +42,7 @@ class HostChecksTest {
     }
 
     @Test
-    void diskNeedsBothATenthAndAGibibyte() {
+    void diskCheckRequiresTenPercentAndOneGibibyteFree() {
         assertThat(HostChecks.disk(withFree(10 * GIB, 100 * GIB), NO_NODES).status())
                 .isEqualTo(Status.PASSED);
         assertThat(HostChecks.disk(withFree(9 * GIB, 100 * GIB), NO_NODES).findings())

@@ -56,7 +56,7 @@ class NetworkChecksTest {
     }
 
     @Test
-    void mtuFixUsesTheSmallestPath() {
+    void suggestedMtuFixUsesTheSmallestPathMtu() {
         assertThat(checks(withMtu("b", Fact.of(1400)), withMtu("c", Fact.of(1300)))
                         .mtu(uplinks(1500, 1500))
                         .findings())
@@ -65,7 +65,7 @@ class NetworkChecksTest {
     }
 
     @Test
-    void largerMtuOfAnotherServerIsReportedThere() {
+    void largerMtuOfAnotherServerIsReportedForThatServer() {
         assertThat(checks(withMtu("b", Fact.of(1500))).mtu(uplinks(1500, 9000)).findings())
                 .extracting(Finding::node)
                 .containsExactly("b");

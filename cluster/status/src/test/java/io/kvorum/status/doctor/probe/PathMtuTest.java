@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class PathMtuTest {
     @Test
-    void findsTheExactLimit() {
+    void findsTheExactPathMtu() {
         for (int limit : List.of(68, 576, 1400, 1499, 1500)) {
             assertThat(PathMtu.largest(1500, bytes -> bytes <= limit)).isEqualTo(limit);
         }
     }
 
     @Test
-    void lostFirstPacketsAreNotALimit() {
+    void lossOfTheFirstPacketsIsNotMistakenForAnMtuLimit() {
         Set<Integer> tried = new HashSet<>();
         assertThat(PathMtu.largest(1500, bytes -> bytes < 1500 || !tried.add(bytes)))
                 .isEqualTo(1500);

@@ -166,7 +166,7 @@ public final class ContainerMounts {
         };
     }
 
-    /** World-writable, because the container may run as any user. */
+    /** Creates a container's termination message file. The file is world-writable, because the container may run as any user. */
     private Path messageFile(Container container, int attempt) {
         Path file =
                 podDirectory.resolve("containers").resolve(container.getName()).resolve(attempt + ".message");

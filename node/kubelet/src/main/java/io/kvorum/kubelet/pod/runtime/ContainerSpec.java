@@ -162,7 +162,10 @@ public final class ContainerSpec {
         return context.build();
     }
 
-    /** The runtime accepts no group without a user, so the image's user is set with it. */
+    /**
+     * Sets the container's user and group. The runtime rejects a group without a user, so the image's user is set if only a group is
+     * specified.
+     */
     private void setUserAndGroup(
             LinuxContainerSecurityContext.Builder context, PodSecurityContext ofPod, Optional<Image> image) {
         Optional<Long> user = runAsUser(ofPod);
@@ -194,7 +197,7 @@ public final class ContainerSpec {
         return Optional.ofNullable(security.getRunAsUser() == null ? ofPod.getRunAsUser() : security.getRunAsUser());
     }
 
-    /** @throws SetupFailed if the container would run as root although that is forbidden */
+    /** @throws SetupFailed if the container must not run as root but would do so */
     public void checkUser(Image image) {
         PodSecurityContext ofPod = requireNonNullElse(pod.getSpec().getSecurityContext(), new PodSecurityContext());
         Boolean nonRoot = security.getRunAsNonRoot() == null ? ofPod.getRunAsNonRoot() : security.getRunAsNonRoot();

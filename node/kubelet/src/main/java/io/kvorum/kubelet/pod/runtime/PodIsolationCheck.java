@@ -46,7 +46,7 @@ public final class PodIsolationCheck {
         }
     }
 
-    /** A warning for a pod with SELinux options. They are passed to containerd, whose default configuration ignores them. */
+    /** Returns a warning for a pod with SELinux options. The options are passed to containerd, whose default configuration ignores them. */
     public Optional<String> shortcoming(Pod pod) {
         boolean isLabelled = security.seLinux()
                 && (PodPhase.allContainers(pod).stream()

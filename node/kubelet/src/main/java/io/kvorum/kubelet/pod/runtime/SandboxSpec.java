@@ -103,7 +103,7 @@ public final class SandboxSpec {
      */
     private String kernelHostname(String clusterDomain) {
         if (hostNetwork()) {
-            // A pod in the host network has the host's name, and runc rejects setting one.
+            // A pod in the host network uses the host's hostname, and runc rejects setting a hostname for such a pod.
             return "";
         }
         if (!Boolean.TRUE.equals(spec.getSetHostnameAsFQDN())) {

@@ -33,7 +33,10 @@ public record SeccompProfiles(Path directory, boolean byDefault) {
         };
     }
 
-    /** The API rejects such paths too, but static pods and pods from earlier releases did not pass that check. */
+    /**
+     * Returns the file of a Localhost profile and rejects an invalid path. The API server validates the path too, but static pods and
+     * pods from earlier releases did not go through that validation.
+     */
     private Path file(String name) {
         Path file = directory.resolve(name).normalize();
         if (name.startsWith("/") || !file.startsWith(directory.normalize())) {

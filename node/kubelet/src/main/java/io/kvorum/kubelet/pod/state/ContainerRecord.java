@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The kubelet's in-memory state for a container name, in addition to the runtime's. Losing it costs a back-off or a round of probes,
- * never correctness. {@code probed} is the ID of the container that the probe results belong to.
+ * The kubelet's in-memory state for a container name, in addition to the runtime's state. If this state is lost, only a back-off or a
+ * round of probes is affected, never correctness. {@code probed} is the ID of the container that the probe results belong to.
  */
 public record ContainerRecord(
         Optional<Waiting> waiting,
@@ -45,7 +45,7 @@ public record ContainerRecord(
         return container.isRunning() && started && isAbout(container);
     }
 
-    /** Returns true if its postStart hook has not succeeded yet. */
+    /** Returns true if the container's postStart hook has not succeeded yet. */
     boolean isBeginning(ObservedContainer container) {
         return container.isRunning() && beginning && isAbout(container);
     }
@@ -54,7 +54,7 @@ public record ContainerRecord(
         return container.isRunning() && ready && isAbout(container);
     }
 
-    /** Returns true if it is being stopped and will be killed at or shortly after that time. */
+    /** Returns true if the container is being stopped and will be killed at or shortly after {@code until}. */
     boolean isStopping(ObservedContainer container, Instant until) {
         return stopping.filter(stop -> stop.containerId().equals(container.id()))
                 .filter(stop -> !stop.until().minusSeconds(1).isAfter(until))
@@ -70,7 +70,7 @@ public record ContainerRecord(
         return failureOf(container).isPresent() && !beginning;
     }
 
-    /** Returns true if it was stopped in order to be restarted, regardless of its restart policy. */
+    /** Returns true if the container was stopped in order to be restarted, regardless of its restart policy. */
     boolean isReplaced(ObservedContainer container) {
         return replaced.filter(container.id()::equals).isPresent();
     }
@@ -98,7 +98,7 @@ public record ContainerRecord(
                 Optional.empty());
     }
 
-    /** Delays the start until that time and keeps the last waiting reason. */
+    /** Delays the container's start until the given time and keeps the last waiting reason. */
     public ContainerRecord notBefore(Instant time) {
         return new ContainerRecord(
                 waiting, time, backoff, stopping, probed, started, ready, beginning, failure, replaced);

@@ -42,7 +42,10 @@ public final class ContainerStatusGenerator {
         this.supportsRecursiveReadOnly = supportsRecursiveReadOnly;
     }
 
-    /** In the order of the spec. {@code before} is the stored status, which fills in what the runtime has removed. */
+    /**
+     * Returns the statuses of the init containers in the order of the spec. {@code before} is the stored pod status, which is used for
+     * containers that the runtime has removed.
+     */
     List<ContainerStatus> initContainers(PodStatus before) {
         return situation.pod().getSpec().getInitContainers().stream()
                 .map(container -> of(container, true, before.getInitContainerStatuses()))
@@ -61,7 +64,10 @@ public final class ContainerStatusGenerator {
         return statuses;
     }
 
-    /** Sorted by name. They have no probes, so they are never ready and report no start. */
+    /**
+     * Returns the statuses of the ephemeral containers, sorted by name. These containers have no probes, so they are never ready and
+     * {@code started} is unset.
+     */
     List<ContainerStatus> ephemeralContainers(PodStatus before) {
         List<ContainerStatus> statuses =
                 sorted(EphemeralContainers.of(situation.pod()), before.getEphemeralContainerStatuses());
@@ -79,7 +85,10 @@ public final class ContainerStatusGenerator {
                 .toList();
     }
 
-    /** The API rejects a status in which a container that cannot restart runs again, as an init container does after a reboot. */
+    /**
+     * Returns a container's status, but keeps the published terminated status if a container that cannot restart runs again, as an init
+     * container does after a reboot. The API server would reject the new status.
+     */
     private ContainerStatus of(Container container, boolean init, List<ContainerStatus> published) {
         Optional<ContainerStatus> before = published.stream()
                 .filter(status -> status.getName().equals(container.getName()))
@@ -205,7 +214,7 @@ public final class ContainerStatusGenerator {
         return note.isReady(latest);
     }
 
-    /** Returns true if it has exited and is waiting to restart. */
+    /** Returns true if the container has exited and is waiting to restart. */
     private boolean isWaiting(Container container, ObservedContainer latest) {
         if (!latest.isExited() || situation.isEnding()) {
             return false;
@@ -237,7 +246,10 @@ public final class ContainerStatusGenerator {
         };
     }
 
-    /** The error of the last start is shown until its retry time; then the back-off is the reason. */
+    /**
+     * Returns the waiting reason of a container that has not restarted yet: the error of the last start until its retry time, and then
+     * the back-off.
+     */
     private ContainerRecord.Waiting whyNotRestarted(
             Container container, ObservedContainer latest, ContainerRecord note) {
         boolean isDue = !due(latest, note).isAfter(situation.now());

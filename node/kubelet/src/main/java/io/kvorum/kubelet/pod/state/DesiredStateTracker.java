@@ -72,7 +72,10 @@ public final class DesiredStateTracker {
         return shutdown.map(host -> atShutdown(pod, host)).orElse(intent);
     }
 
-    /** A pod that is being deleted or evicted is only stopped as well; the rest follows after the boot. */
+    /**
+     * Returns the pod's desired state during a host shutdown. Even a pod that is being deleted or evicted is only stopped; its cleanup
+     * follows after the next boot.
+     */
     private DesiredState atShutdown(Pod pod, Shutdown host) {
         if (host.failsPod() && ending.isEmpty() && !PodPhase.isOverInApi(pod)) {
             ending = Optional.of(PodStatusGenerator.Ending.NODE_SHUTDOWN);

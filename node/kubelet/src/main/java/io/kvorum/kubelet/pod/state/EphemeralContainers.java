@@ -22,7 +22,7 @@ public final class EphemeralContainers {
     }
 
     /**
-     * The ID of the running container whose processes it sees.
+     * Returns the ID of the running target container, whose processes the named ephemeral container sees.
      *
      * @throws SetupFailed if the target has not been created yet
      */

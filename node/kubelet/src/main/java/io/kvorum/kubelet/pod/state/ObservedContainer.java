@@ -43,7 +43,7 @@ public record ObservedContainer(
         return isExited() && exitCode == 0;
     }
 
-    /** Returns true if it has, or may have, a running process. */
+    /** Returns true if the container has, or may have, a running process. */
     public boolean mayRun() {
         return state == State.RUNNING || state == State.UNKNOWN;
     }

@@ -41,7 +41,7 @@ public final class PodConditions {
         this.outcome = outcome;
     }
 
-    /** The kubelet's conditions out of {@code computed}, after the conditions of others out of {@code stored}. */
+    /** Returns the conditions of other components from {@code stored}, followed by the kubelet's conditions from {@code computed}. */
     public static List<PodCondition> merge(List<PodCondition> computed, List<PodCondition> stored) {
         List<PodCondition> own = computed.stream()
                 .filter(each -> OWN_TYPES.contains(each.getType()) || BY_KUBELET.equals(each.getReason()))
@@ -71,7 +71,7 @@ public final class PodConditions {
         return merge(conditions, known);
     }
 
-    /** These conditions are present only while they are true. */
+    /** Returns the pod's resize conditions, which are present only while they are true. */
     private List<PodCondition> resizing() {
         ResizeState resize = situation.resize();
         List<PodCondition> conditions = new ArrayList<>();

@@ -116,7 +116,10 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             }
         }
 
-        /** A running postStart hook delays the following containers, which users rely on. */
+        /**
+         * Reconciles the main containers in order. A running postStart hook delays the following containers; users rely on this
+         * behaviour.
+         */
         private void runMains(String sandboxId) {
             for (Container container : pod.getSpec().getContainers()) {
                 Optional<ObservedContainer> latest = observed.latestIn(sandboxId, container.getName());
@@ -135,7 +138,10 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             }
         }
 
-        /** Also in an earlier sandbox: a completed container does not run again after a reboot. */
+        /**
+         * Returns true if the container has completed, even in an earlier sandbox: a completed container does not run again after a
+         * reboot.
+         */
         private boolean isFinished(Container container) {
             return observed.latest(container.getName())
                     .filter(latest -> latest.isExited() && !situation.restarts(container, latest))
@@ -161,7 +167,7 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             }
         }
 
-        /** Returns true if the main containers may run. */
+        /** Reconciles the init containers. Returns true if the main containers may run. */
         private boolean runInits(String sandboxId) {
             boolean begun = pod.getSpec().getContainers().stream()
                     .anyMatch(container ->
@@ -348,7 +354,10 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             return true;
         }
 
-        /** Frees a terminated pod's resources, but only after its final status is stored, which cannot be computed afterwards. */
+        /**
+         * Frees a terminated pod's resources, but only after its final status is stored, because the status cannot be computed
+         * afterwards.
+         */
         void clear() {
             if (!observed.sandboxes().isEmpty()) {
                 observed.sandboxes().forEach(sandbox -> actions.add(new Action.RemoveSandbox(sandbox.id())));

@@ -89,7 +89,10 @@ public final class PodStatusGenerator {
         return status;
     }
 
-    /** A pod that the kubelet terminates has failed, unless it was preempted and all its containers exited with 0. */
+    /**
+     * Returns the phase that the pod's containers lead to. A pod that the kubelet terminates has failed, unless it was preempted and all
+     * its containers exited with 0.
+     */
     private PodPhase outcome() {
         if (ending.isEmpty()) {
             return PodPhase.of(situation);
@@ -105,8 +108,8 @@ public final class PodStatusGenerator {
     }
 
     /**
-     * A final phase never changes, and releases the pod's resources to the scheduler, so it waits until all containers have
-     * stopped. A node shutdown is reported at once, because there may be no later chance.
+     * Returns the phase to report. A terminal phase never changes and releases the pod's resources to the scheduler, so it is reported
+     * only after all containers have stopped. A node shutdown is reported at once, because there may be no later chance.
      */
     private PodPhase phase(PodPhase outcome, PodStatus before) {
         if (PodPhase.isOver(before)) {

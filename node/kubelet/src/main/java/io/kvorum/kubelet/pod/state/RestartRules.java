@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether an exited container restarts: by its first restart rule that matches the exit code, otherwise by its restart policy,
- * otherwise by the pod's. Pure.
+ * Decides whether an exited container restarts: by its first restart rule that matches the exit code, otherwise by its own restart
+ * policy, otherwise by the pod's restart policy. Pure.
  */
 final class RestartRules {
     private RestartRules() {}
@@ -43,7 +43,10 @@ final class RestartRules {
                 || !container.getRestartPolicyRules().isEmpty();
     }
 
-    /** A container that a probe killed has failed, whatever its exit code. */
+    /**
+     * Returns true if the container restarts after a failed probe. A container that was killed because of a probe counts as failed,
+     * whatever its exit code.
+     */
     static boolean restartsAfterFailedProbe(Pod pod, Container container) {
         return !policy(pod, container).equals("Never");
     }

@@ -17,7 +17,7 @@ final class CgroupReadings {
     private static final double MICRO = 1e-6;
     /** The kernel's CPU time unit for user space, in seconds. */
     private static final double TICK = 0.01;
-    /** Values from here on mean no limit. */
+    /** A value at or above this threshold means no limit. */
     private static final long BOUNDLESS = 1L << 60;
 
     private final Path root;

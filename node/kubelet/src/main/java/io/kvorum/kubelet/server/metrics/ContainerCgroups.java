@@ -26,7 +26,7 @@ final class ContainerCgroups {
                 .collect(Collectors.toMap(pod -> pod.getMetadata().getUid(), pod -> pod, (one, other) -> one));
     }
 
-    /** The API has only the mirror pods of static pods, with different UIDs. */
+    /** Returns the cgroup of a container. For a static pod, the API server has only the mirror pod, which has a different UID. */
     String of(PodRef pod, String containerId) {
         return Optional.ofNullable(pods.get(pod.uid()))
                 .map(QosClass::of)

@@ -72,7 +72,7 @@ public final class ContainerMetrics {
         return text.toString();
     }
 
-    /** Cluster dashboards sum the root cgroup. */
+    /** Adds the samples of the root cgroup, which cluster dashboards sum. */
     private void machine(MetricsText text) {
         SortedMap<String, String> root = new TreeMap<>(Map.of("id", "/"));
         long usedBytes = machine.memoryBytes() - machine.memoryAvailableBytes();

@@ -38,7 +38,7 @@ final class CpuUsage {
         return elapsed <= 0 ? 0 : (long) (1e9 * Math.max(0, usedNanos - begin.usedNanos) / elapsed);
     }
 
-    /** Drops the samples of all other keys. */
+    /** Drops the samples of all keys that are not in {@code present}. */
     void keep(Set<String> present) {
         windows.keySet().retainAll(present);
     }

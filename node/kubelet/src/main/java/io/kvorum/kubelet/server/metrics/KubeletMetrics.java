@@ -47,7 +47,7 @@ public final class KubeletMetrics {
         return text.toString();
     }
 
-    /** Upstream has no equivalent metric. */
+    /** Adds the metric for the reachability of other nodes. Upstream has no equivalent metric. */
     void otherNodes(MetricsText text) {
         answeringNodes
                 .get()

@@ -21,7 +21,10 @@ import java.util.function.Supplier;
 
 /** The usage of claims' volumes, from their CSI drivers or from {@code stat}. Thread-safe. */
 public final class VolumeMetrics {
-    /** An unresponsive file server delays a scrape by this long and hides only its own volumes. */
+    /**
+     * The timeout for volume statistics. An unresponsive file server delays a scrape by this long, and only the volumes on that server
+     * are omitted.
+     */
     private static final Duration DEADLINE = Duration.ofSeconds(3);
 
     private final Supplier<SortedMap<ObjectKey, Path>> directories;
@@ -29,7 +32,7 @@ public final class VolumeMetrics {
     private final Function<Path, String> stat;
     private final Duration deadline;
 
-    /** The pending queries. On some file systems a hung process cannot be killed, so each has at most one query. */
+    /** The pending queries, at most one per directory, because on some file systems a hung process cannot be killed. */
     private final Map<Path, CompletableFuture<Optional<VolumeStatistics>>> questions = new ConcurrentHashMap<>();
 
     /** @param drivers returns the statistics of CSI volumes; empty for others */
@@ -54,7 +57,7 @@ public final class VolumeMetrics {
         measure().forEach((claim, statistics) -> add(text, claim, statistics));
     }
 
-    /** By claim, without those that time out. */
+    /** Returns the volume statistics by claim. Omits volumes whose query times out. */
     SortedMap<ObjectKey, VolumeStatistics> measure() {
         SortedMap<ObjectKey, CompletableFuture<Optional<VolumeStatistics>>> answers = new TreeMap<>();
         directories.get().forEach((claim, directory) -> answers.put(claim, ask(directory)));

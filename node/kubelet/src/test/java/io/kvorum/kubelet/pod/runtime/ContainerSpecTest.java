@@ -54,7 +54,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void aContainersAppArmorProfileOverridesThePods() {
+    void containerAppArmorProfileOverridesThePodProfile() {
         PodSecurityContext ofPod = new PodSecurityContextBuilder()
                 .withNewAppArmorProfile(null, "Unconfined")
                 .build();
@@ -111,7 +111,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void aContainersGroupOverridesThePods() {
+    void containerGroupOverridesThePodGroup() {
         PodSecurityContext ofPod = new PodSecurityContextBuilder()
                 .withRunAsUser(1L)
                 .withRunAsGroup(3000L)

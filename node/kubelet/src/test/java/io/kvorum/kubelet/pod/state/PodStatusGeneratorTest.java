@@ -178,7 +178,7 @@ class PodStatusGeneratorTest {
     }
 
     @Test
-    void anEvictionForThePodsOwnLimitIsNoDisruption() {
+    void evictionForExceedingThePodsOwnLimitIsNotADisruption() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 0, 137);
         var why =
                 new PodStatusGenerator.Ending("Evicted", "Usage of EmptyDir volume \"v\" exceeds the limit \"1Mi\". ");

@@ -34,7 +34,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void aContainersPolicyOverridesThePods() {
+    void containerRestartPolicyOverridesThePodRestartPolicy() {
         PodFixture both = pod("Never")
                 .main(container("keeps", "Always"))
                 .main(container("once", null))

@@ -87,7 +87,7 @@ class VolumeMetricsTest {
     }
 
     @Test
-    void driverStatisticsOverrideTheFileSystems() {
+    void driverStatisticsOverrideFileSystemStatistics() {
         VolumeMetrics metrics = new VolumeMetrics(
                 () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), directory)),
                 _ -> Optional.of(new VolumeStatistics(Optional.of(new Usage(9, 4, 5)), Optional.empty())));
