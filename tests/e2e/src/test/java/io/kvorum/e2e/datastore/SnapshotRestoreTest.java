@@ -176,7 +176,7 @@ class SnapshotRestoreTest {
         String said = k3s("h1", "server", "--cluster-reset", "--cluster-reset-restore-path=" + wanted)
                 .expectSuccess();
 
-        assertThat(said).contains("means etcd-snapshot-h1-").contains(RESET);
+        assertThat(said).contains("resolves to etcd-snapshot-h1-").contains(RESET);
         assertThat(k3s("h1", "server", "--cluster-reset").expectFailure()).contains("has already been reset");
         cluster.startAgain("h1");
         cluster.awaitReady("h1");
