@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.model.JsonSpans;
+import io.kvorum.model.task.Backoff;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;

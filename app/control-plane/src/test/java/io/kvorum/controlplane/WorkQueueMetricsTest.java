@@ -2,8 +2,8 @@ package io.kvorum.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.client.Backoff;
 import io.kvorum.client.reconcile.WorkQueue;
+import io.kvorum.model.task.Backoff;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

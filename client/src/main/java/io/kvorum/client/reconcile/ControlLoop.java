@@ -2,8 +2,8 @@ package io.kvorum.client.reconcile;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
-import io.kvorum.client.Backoff;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

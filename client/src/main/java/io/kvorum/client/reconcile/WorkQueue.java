@@ -1,6 +1,6 @@
 package io.kvorum.client.reconcile;
 
-import io.kvorum.client.Backoff;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

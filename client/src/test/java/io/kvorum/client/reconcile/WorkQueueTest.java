@@ -2,7 +2,7 @@ package io.kvorum.client.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.client.Backoff;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

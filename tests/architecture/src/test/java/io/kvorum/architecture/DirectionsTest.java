@@ -47,8 +47,8 @@ class DirectionsTest {
         modules.put("apimachinery", Set.of("model"));
         modules.put("pki", Set.of("model", "files"));
         modules.put("http", Set.of("model"));
-        modules.put("tunnel", Set.of("http"));
-        modules.put("spdy", Set.of());
+        modules.put("tunnel", Set.of("model", "http"));
+        modules.put("spdy", Set.of("model"));
         modules.put("mvcc", Set.of("model"));
         modules.put("raft", Set.of("model"));
         modules.put("backend", Set.of("model", "files"));
@@ -71,12 +71,12 @@ class DirectionsTest {
         modules.put("cri", Set.of("model"));
         modules.put("network", Set.of("model", "files", "client"));
         modules.put("kubelet", Set.of("model", "files", "client", "http", "cri", "network"));
-        modules.put("serverconnection", Set.of("files", "http", "tunnel"));
+        modules.put("serverconnection", Set.of("model", "files", "http", "tunnel"));
         modules.put("localpath", Set.of("model", "client"));
         modules.put("servicelb", Set.of("model", "client"));
         modules.put("helmcontroller", Set.of("model", "client"));
-        modules.put("ingress", Set.of("client"));
-        modules.put("metrics", Set.of("http", "client"));
+        modules.put("ingress", Set.of("model", "client"));
+        modules.put("metrics", Set.of("model", "http", "client"));
         modules.put("etcdctl", Set.of("model", "files", "pki", "snapshot"));
         modules.put("crictl", Set.of("model", "files", "http", "spdy", "cri", "etcdctl"));
         modules.put(

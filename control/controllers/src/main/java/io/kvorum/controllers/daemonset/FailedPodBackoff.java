@@ -1,8 +1,8 @@
 package io.kvorum.controllers.daemonset;
 
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
-import io.kvorum.client.Backoff;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.kvorum.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.kvorum.client.Backoff;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

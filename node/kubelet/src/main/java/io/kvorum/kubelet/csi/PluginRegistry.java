@@ -1,12 +1,12 @@
 package io.kvorum.kubelet.csi;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.kvorum.client.Backoff;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.plugin.PluginHandler;
 import io.kvorum.kubelet.plugin.PluginRejected;
 import io.kvorum.kubelet.plugin.PluginSocket;
 import io.kvorum.kubelet.plugin.WireMessage;
+import io.kvorum.model.task.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.plugin;
 
-import io.kvorum.client.Backoff;
+import io.kvorum.model.task.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;

@@ -1,7 +1,7 @@
 package io.kvorum.testcluster.node;
 
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.client.Backoff;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

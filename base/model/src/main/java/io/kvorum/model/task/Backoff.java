@@ -1,4 +1,4 @@
-package io.kvorum.client;
+package io.kvorum.model.task;
 
 import java.time.Duration;
 

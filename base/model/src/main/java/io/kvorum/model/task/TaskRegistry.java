@@ -1,0 +1,66 @@
+package io.kvorum.model.task;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The running background tasks of a process, and the source of every report on their health. Thread-safe.
+ *
+ * <p>A node installs its registry as the JVM's handler of uncaught exceptions, where each task finds it when it starts. So no task can be
+ * left out. Without an installed registry, as in the test library, tasks are retried and logged but not listed.
+ */
+public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskRegistry.class);
+    private static final Duration HANG_CHECK_INTERVAL = Duration.ofSeconds(30);
+
+    private final Set<BackgroundTask> tasks = ConcurrentHashMap.newKeySet();
+
+    /** Installs a registry for the rest of the process's life, or returns the one that is installed. */
+    public static synchronized TaskRegistry install() {
+        return installed().orElseGet(() -> {
+            var registry = new TaskRegistry();
+            Thread.setDefaultUncaughtExceptionHandler(registry);
+            // Reading a task's health logs a hang.
+            BackgroundTask.named("hang-check").every(HANG_CHECK_INTERVAL).start(registry::all);
+            return registry;
+        });
+    }
+
+    static Optional<TaskRegistry> installed() {
+        return Thread.getDefaultUncaughtExceptionHandler() instanceof TaskRegistry registry
+                ? Optional.of(registry)
+                : Optional.empty();
+    }
+
+    /** Returns the health of all running tasks, sorted by name and subject. */
+    public List<TaskHealth> all() {
+        return tasks.stream()
+                .map(BackgroundTask::health)
+                .sorted(Comparator.comparing(TaskHealth::name).thenComparing(TaskHealth::subject))
+                .toList();
+    }
+
+    /** Returns the tasks that have failed or hang. */
+    public List<TaskHealth> broken() {
+        return all().stream().filter(TaskHealth::isBroken).toList();
+    }
+
+    void add(BackgroundTask task) {
+        tasks.add(task);
+    }
+
+    void remove(BackgroundTask task) {
+        tasks.remove(task);
+    }
+
+    @Override
+    public void uncaughtException(Thread thread, Throwable failure) {
+        LOG.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("a thread ended with an exception");
+    }
+}
