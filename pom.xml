@@ -98,8 +98,6 @@
     <!-- A hanging test fails with a thread dump. -->
     <test.limit>10 m</test.limit>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- A host can be briefly overloaded; ./check names each test that passed only on retry. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
   </properties>
 
   <dependencyManagement>

@@ -119,15 +119,13 @@
 
   <properties>
     <e2e.groups/>
-    <!-- The long suites: ./dev ha, ./dev health, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
-    <e2e.excluded>ha | languages | runbook | pages | traefik</e2e.excluded>
+    <!-- The long suites: ./dev ha, health, clients, logs, runbook, pages and traefik run them. -->
+    <e2e.excluded>ha | languages | logs | runbook | pages | traefik</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
     <!-- Test servers run for minutes and are not benchmarked. C2 would take half of their CPU time. -->
     <e2e.jvm>-XX:TieredStopAtLevel=1</e2e.jvm>
     <e2e.suites>3</e2e.suites>
     <test.limit>20 m</test.limit>
-    <!-- Tests depend on earlier tests of their class. -->
-    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
 
   <profiles>

@@ -13,7 +13,6 @@
   <properties>
     <!-- The stack size of a server, and the heap of one on a host with 512 MB. -->
     <argLine>${test.jvm} -Xmx256m -Xss2m</argLine>
-    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
 
   <dependencies>

@@ -76,7 +76,6 @@
 
   <properties>
     <torture.seed/>
-    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
 
   <profiles>

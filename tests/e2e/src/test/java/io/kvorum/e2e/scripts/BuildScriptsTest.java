@@ -2,96 +2,15 @@ package io.kvorum.e2e.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.e2e.fixture.ImageScript;
 import io.kvorum.e2e.fixture.Lab;
-import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the scripts of the repository root and of {@code dist}, with fakes for Maven, images and programs. */
-final class BuildScriptsTest {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
-
-    private static final String PREPARED = "need_build_host() { :; }; need_java() { :; }; need_packages() { :; }";
-
-    /** A separate source tree, because the scripts work in the tree that contains them. */
-    @TempDir
-    private Path root;
-
-    private void copy(String name) throws IOException {
-        Path copy = root.resolve(name);
-        Files.createDirectories(copy.getParent());
-        Files.copy(Lab.repository().resolve(name), copy, StandardCopyOption.COPY_ATTRIBUTES);
-    }
-
-    private void program(String name, String does) throws IOException {
-        ImageScript.write(root.resolve(name), "#!/bin/sh\n" + does + "\n");
-    }
-
-    private Shell.Outcome run(String command) {
-        return new Shell()
-                .with("PATH", root.resolve("programs") + ":" + System.getenv("PATH"))
-                .run(LIMIT, List.of("sh", "-c", "cd \"$0\" && " + command, root.toString()));
-    }
-
-    @Test
-    void checkLeavesNoProcessAfterAnEarlyBuildFailure() throws IOException {
-        copy("check");
-        program("tests/lab/prepare", PREPARED);
-        program("programs/mvn", ": >failed; exit 1");
-        program("dist/images/build", "until [ -e failed ]; do sleep 0.05; done; sleep 1");
-        program("tests/lab/rootfs", ": >fetched");
-
-        // Redirect to a file: a leftover process would keep a pipe open and block the test.
-        run("./check >said 2>&1").expectFailure();
-
-        assertThat(root.resolve("fetched")).exists();
-        assertThat(root.resolve("said")).content().endsWith("0 passed, 1 failed, 0 skipped\n");
-    }
-
-    @Test
-    void failedClassesAreRetriedAloneWithoutAnotherBuild() throws IOException {
-        copy("check");
-        program("tests/lab/prepare", PREPARED);
-        program("dist/images/build", "");
-        program("tests/lab/rootfs", "");
-        program("programs/mvn", """
-                echo "$*" >>runs
-                suite=tests/e2e/target/surefire-reports/TEST-io.kvorum.e2e.node.AgentsTest.xml
-                class=store/jraft/target/surefire-reports/TEST-io.kvorum.jraft.ClusterTest.xml
-                failed() { # REPORT CLASS
-                  mkdir -p ${1%/*}
-                  printf '<testsuite tests="1" failures="1">\\n<testcase name="one" classname="%s">\\n<failure message="late">\\n' $2 >$1
-                }
-                passed='<testsuite tests="1" failures="0">'
-                case "$*" in
-                  *-DskipTests*) ;;
-                  *AgentsTest*) echo "$passed" >$suite; echo "$passed" >$class ;;
-                  *-Dtest=*) failed $suite io.kvorum.e2e.node.AgentsTest ;;
-                  *) failed $class io.kvorum.jraft.ClusterTest ;;
-                esac""");
-
-        run("./check >said 2>&1").expectSuccess();
-
-        assertThat(root.resolve("said"))
-                .content()
-                .contains("failed in the parallel run, retried alone: io.kvorum.e2e.node.AgentsTest.one: late")
-                .contains("failed in the parallel run, retried alone: io.kvorum.jraft.ClusterTest.one: late")
-                .endsWith("2 passed, 0 failed, 0 skipped\n");
-        List<String> runs = Files.readAllLines(root.resolve("runs"));
-        assertThat(runs).filteredOn(words -> words.contains(" package")).hasSize(1);
-        assertThat(runs.getLast())
-                .contains("-pl store/jraft,tests/e2e -am")
-                .contains("-Dtest=io.kvorum.e2e.node.AgentsTest,io.kvorum.jraft.ClusterTest ");
-    }
-
+/** Tests {@code ./quickstart} and the scripts of {@code dist}, with fakes for Maven, images and programs. */
+final class BuildScriptsTest extends ScriptFixture {
     @Test
     void programsThatCouldNotBeFetchedAreTriedAgainByTheNextBuild() throws IOException {
         for (String name : List.of("build", "helm", "k3s", "k3s-upgrade", "pause.c")) {
@@ -165,7 +84,7 @@ final class BuildScriptsTest {
     @Test
     void quickstartInstallsNothingOnAHostThatCannotRunIt() throws IOException {
         copy("quickstart");
-        copy("dev");
+        copyDev();
         program("tests/lab/prepare", "need_java() { : >installed; }; need_packages() { : >installed; }");
         program("tests/lab/lab", "echo 'lab: cannot run here: the fix' >&2; exit 77");
 
@@ -177,7 +96,7 @@ final class BuildScriptsTest {
     @Test
     void quickstartDownStopsAQuickstartThatIsStillBuilding() throws IOException {
         copy("quickstart");
-        copy("dev");
+        copyDev();
         program("tests/lab/prepare", PREPARED);
         program("tests/lab/lab", "[ \"$1\" != up ] || { : >hosts; exit 1; }");
         program("programs/id", "echo 0");
