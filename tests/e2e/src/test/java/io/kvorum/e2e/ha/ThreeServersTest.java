@@ -1,9 +1,11 @@
 package io.kvorum.e2e.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.ContinuousWriter;
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import io.kvorum.e2e.fixture.Shell;
@@ -12,21 +14,26 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests a cluster of three servers: formation, power loss and removal of a server. */
+/**
+ * Tests one cluster of three servers from its formation to the removal of a server: a workload, power losses, a snapshot and its restore.
+ * This is the only cluster that {@code ./check} starts.
+ */
+@Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ThreeServersTest {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
     private static final Duration SOON = Duration.ofSeconds(60);
+    private static final String DB = "/var/lib/rancher/k3s/server/db";
 
     @RegisterExtension
     private static final Lab lab = new Lab("three", "10.100.0", 3);
 
-    private static final ServerCluster cluster = new ServerCluster(lab);
+    private static final ServerCluster cluster = new ServerCluster(lab).withTraefik();
+    private static final WebSite site = new WebSite(lab, cluster);
 
     @BeforeAll
     static void start() {
@@ -66,6 +73,22 @@ class ThreeServersTest {
 
     @Test
     @Order(2)
+    void everyNodeReachesAPodThroughItsService() {
+        site.create("h2");
+
+        HOSTS.forEach(site::awaitService);
+    }
+
+    @Test
+    @Order(3)
+    void everyNodeServesTheIngress() {
+        assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
+
+        HOSTS.forEach(site::awaitIngress);
+    }
+
+    @Test
+    @Order(4)
     void losingTheLeaderLosesNoAcknowledgedWrite() {
         String leader = cluster.leader(HOSTS);
         List<String> others =
@@ -103,8 +126,7 @@ class ThreeServersTest {
     }
 
     @Test
-    @Tag("ha")
-    @Order(3)
+    @Order(5)
     void withoutQuorumTheSurvivorServesReadsRejectsWritesAndRecovers() {
         cluster.kubectl("h1", "create", "configmap", "before-the-loss");
         String onSurvivor = "{\"spec\":{\"nodeName\":\"h1\"}}";
@@ -189,7 +211,7 @@ class ThreeServersTest {
     }
 
     @Test
-    @Order(4)
+    @Order(6)
     void anyTwoServersRecoverTheClusterAfterAPowerCut() {
         cluster.kubectl("h1", "create", "configmap", "kept");
         HOSTS.forEach(lab::powerOff);
@@ -213,7 +235,37 @@ class ThreeServersTest {
     }
 
     @Test
-    @Order(5)
+    @Order(7)
+    void aSnapshotRestoresTheClusterAndItsApplication() {
+        cluster.kubectl("h1", "create", "configmap", "before-the-snapshot");
+        String saved = cluster.kvorum("h1", "etcd-snapshot", "save");
+        String snapshot = saved.replaceFirst("(?s).*Snapshot (\\S+) saved.*", "$1");
+        cluster.kubectl("h1", "delete", "configmap", "before-the-snapshot");
+        cluster.kubectl("h1", "delete", "service", "web");
+        cluster.kubectl("h1", "create", "configmap", "after-the-snapshot");
+        HOSTS.reversed().forEach(cluster::stop);
+
+        cluster.kvorum(
+                "h1", "server", "--cluster-reset", "--cluster-reset-restore-path=" + DB + "/snapshots/" + snapshot);
+        cluster.startAgain("h1");
+        cluster.awaitReady("h1");
+        for (String host : List.of("h2", "h3")) {
+            lab.exec(host, SOON, "rm", "-rf", DB + "/etcd").expectSuccess();
+            cluster.startAgain(host);
+        }
+
+        Await.until("three voting members", ServerCluster.START_LIMIT, () -> cluster.voters("h1") == 3);
+        for (String host : HOSTS) {
+            cluster.awaitReady(host);
+            assertThat(cluster.kubectl(host, "get", "configmaps", "-o", "name"))
+                    .contains("before-the-snapshot")
+                    .doesNotContain("after-the-snapshot");
+            site.awaitService(host);
+        }
+    }
+
+    @Test
+    @Order(8)
     void serverIsRemovedWhenItsNodeIsDeletedAndLogsTheReason() {
         cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s");
 
