@@ -55,6 +55,15 @@ groups:
           summary: Node {{ $labels.node }} does not respond to {{ $value }} of the other nodes.
           runbook_url: docs/operating/high-availability.md#application-failover
 
+      # A server has this metric in two jobs: the API server's and the kubelet's.
+      - alert: KvorumBackgroundTaskBroken
+        expr: max by (cluster, instance, task) (kvorum_background_tasks{state=~"failed|hung"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Background task {{ $labels.task }} on {{ $labels.instance }} has failed or hangs.
+          runbook_url: docs/operating/monitoring.md#background-tasks
+
       - alert: KvorumWebhookDown
         expr: |
           sum by (cluster, name) (

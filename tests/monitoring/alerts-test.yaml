@@ -310,6 +310,24 @@ tests:
               runbook_url: docs/operating/snapshots.md#restore-tests
       - {eval_time: 10m, alertname: KvorumRestoreTestFailed}
 
+  - name: a background task fails and then hangs, and another one retries
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_background_tasks{job="kube-apiserver", instance="a", task="x", state="failed"}', values: 1x2 stale}
+      - {series: 'kvorum_background_tasks{job="kube-apiserver", instance="a", task="x", state="hung"}', values: _x3 1x6 stale}
+      - {series: 'kvorum_background_tasks{job="kubelet", instance="a", task="x", state="hung"}', values: _x3 1x6 stale}
+      - {series: 'kvorum_background_tasks{job="kubelet", instance="b", task="y", state="retrying"}', values: 1x12}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: KvorumBackgroundTaskBroken}
+      - eval_time: 6m
+        alertname: KvorumBackgroundTaskBroken
+        exp_alerts:
+          - exp_labels: {instance: a, task: x, severity: warning}
+            exp_annotations:
+              summary: Background task x on a has failed or hangs.
+              runbook_url: docs/operating/monitoring.md#background-tasks
+      - {eval_time: 11m, alertname: KvorumBackgroundTaskBroken}
+
   - name: a certificate expires in 31, 29 and 6 days
     interval: 1m
     input_series:

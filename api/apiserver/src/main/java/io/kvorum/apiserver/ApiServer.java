@@ -38,6 +38,7 @@ import io.kvorum.apiserver.memory.ServerMemory;
 import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.metrics.ProcessMetrics;
 import io.kvorum.apiserver.metrics.StorageMetrics;
+import io.kvorum.apiserver.metrics.TaskMetrics;
 import io.kvorum.apiserver.proxy.Connections;
 import io.kvorum.apiserver.proxy.ServiceBackends;
 import io.kvorum.apiserver.requestmetrics.AccessMetrics;
@@ -117,6 +118,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         this.pipeline = new RequestPipeline(stages(objects), longRequests, parts.chance());
         config.version().register(families);
         ProcessMetrics.register(families);
+        TaskMetrics.register(families, parts.tasks());
         StorageMetrics.register(families, parts.registry());
     }
 
@@ -204,7 +206,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 parts.tokens(),
                 parts.metrics(),
                 config.externalAddress(),
-                new NonResourceHandler.Health(alive, ready));
+                new NonResourceHandler.Health(alive, ready, HealthCheck.ofTasks(parts.tasks())));
     }
 
     private void requireCreation(Authorized changing) {

@@ -3,6 +3,7 @@ package io.kvorum.apiserver;
 import io.kvorum.apiserver.audit.Audit;
 import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.token.ServiceAccountTokens;
 import io.kvorum.registry.Registry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -22,6 +23,7 @@ import javax.net.ssl.SSLContext;
  * @param frontProxy presents the front proxy certificate to aggregated API servers
  * @param chance thread-safe and unpredictable, such as SecureRandom
  * @param checks additional readiness checks, such as the datastore's
+ * @param tasks the background tasks that {@code /healthz} and {@code /metrics} report
  */
 public record ApiServerParts(
         Registry registry,
@@ -33,7 +35,8 @@ public record ApiServerParts(
         PrometheusRegistry metrics,
         InstantSource clock,
         RandomGenerator chance,
-        List<HealthCheck> checks) {
+        List<HealthCheck> checks,
+        TaskRegistry tasks) {
     public ApiServerParts {
         checks = List.copyOf(checks);
     }

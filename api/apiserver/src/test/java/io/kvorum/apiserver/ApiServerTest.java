@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.RunningServer.Answer;
 import io.kvorum.http.Exchange;
+import io.kvorum.model.task.BackgroundTask;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
@@ -56,6 +58,36 @@ class ApiServerTest {
         assertThat(server.admin().get("/readyz?verbose").text())
                 .contains("[+]poststarthook/bootstrap ok")
                 .endsWith("readyz check passed\n");
+    }
+
+    @Test
+    void brokenTaskFailsOnlyHealthzAndItsReasonNeedsPermission() throws Exception {
+        var runs = new CountDownLatch(2);
+        try (var _ = BackgroundTask.named("example")
+                .subject("tenant")
+                .reportingTo(server.tasks(), System::nanoTime)
+                .start(() -> {
+                    runs.countDown();
+                    throw new IllegalStateException("confidential");
+                })) {
+            runs.await();
+
+            Answer list = server.client("anybody").get("/healthz");
+            assertThat(list.code()).isEqualTo(500);
+            assertThat(list.text())
+                    .isEqualTo("[+]ping ok\n[-]background-tasks failed: reason withheld\nhealthz check failed\n");
+            assertThat(server.client("anybody").get("/healthz/background-tasks").code())
+                    .isEqualTo(403);
+            assertThat(server.admin().get("/healthz/background-tasks").text())
+                    .contains("example (tenant): failed for ", "confidential");
+            for (String path : List.of("/healthz?exclude=background-tasks", "/livez", "/readyz")) {
+                assertThat(server.admin().get(path).text()).as(path).isEqualTo("ok");
+            }
+            assertThat(server.admin().get("/metrics").text())
+                    .contains("kvorum_background_tasks{state=\"failed\",task=\"example\"} 1");
+        }
+        assertThat(server.admin().get("/healthz?verbose").text())
+                .isEqualTo("[+]ping ok\n[+]background-tasks ok\nhealthz check passed\n");
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.argument.ArgumentValues;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.Identity;
@@ -80,6 +81,7 @@ final class RunningServer implements AutoCloseable {
     private final Audit audit;
     private final ApiServer api;
     private final HttpsServer listener;
+    private final TaskRegistry tasks = new TaskRegistry();
     private final List<HttpsServer> others = new ArrayList<>();
     /** The tunnel port of each node. */
     private final Map<String, Integer> tunnels = new ConcurrentHashMap<>();
@@ -138,7 +140,8 @@ final class RunningServer implements AutoCloseable {
                         new PrometheusRegistry(),
                         clock,
                         new SecureRandom(),
-                        List.of()));
+                        List.of(),
+                        tasks));
         api.start();
         listener = listener(api, clientCa);
         if (!api.awaitBootstrap(Duration.ofSeconds(30))) {
@@ -278,6 +281,10 @@ final class RunningServer implements AutoCloseable {
 
     Client withToken(String token) {
         return new Client(Trust.clientContext(serverCa.chain(), null), token);
+    }
+
+    TaskRegistry tasks() {
+        return tasks;
     }
 
     @Override

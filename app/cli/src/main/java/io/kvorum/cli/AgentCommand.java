@@ -5,6 +5,7 @@ import io.kvorum.cli.options.SettingsHelp;
 import io.kvorum.cli.process.HeapSizeController;
 import io.kvorum.cli.process.MappedFilePages;
 import io.kvorum.cli.process.StopSignal;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.server.Agent;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.config.AgentConfigReader;
@@ -52,6 +53,7 @@ final class AgentCommand implements Callable<Integer> {
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
         AgentConfig config = AgentConfigReader.read(settings, LocalHost.read());
         NodeSettings.startLogging(settings, config.isVerbose(), AgentCommand.class);
+        TaskRegistry.install();
         return run(config);
     }
 

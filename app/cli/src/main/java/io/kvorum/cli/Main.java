@@ -5,6 +5,7 @@ import io.kvorum.cli.options.ConfiguredDefaults;
 import io.kvorum.cli.snapshot.SnapshotArguments;
 import io.kvorum.cli.snapshot.SnapshotCommand;
 import io.kvorum.cli.status.StatusCommand;
+import io.kvorum.model.task.Threads;
 import io.kvorum.pki.CertificateAuthority;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,7 +66,7 @@ public final class Main implements Runnable {
         if (arguments.length > 0 && ALWAYS_CONNECTING.contains(arguments[0])) {
             // The first use of P-256 computes a table, which is a third of the command's work. Another core can do it
             // meanwhile.
-            Thread.ofPlatform().daemon().name("p256-table").start(CertificateAuthority::newKeys);
+            Threads.startPlatform("p256-table", CertificateAuthority::newKeys);
         }
         CommandLine root =
                 commandLine(arguments.length == 0 ? "" : arguments[0], arguments.length < 2 ? "" : arguments[1]);

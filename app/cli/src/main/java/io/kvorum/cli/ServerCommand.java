@@ -5,6 +5,7 @@ import io.kvorum.cli.options.SettingsHelp;
 import io.kvorum.cli.process.HeapSizeController;
 import io.kvorum.cli.process.MappedFilePages;
 import io.kvorum.cli.process.StopSignal;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.server.Server;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
@@ -57,6 +58,7 @@ final class ServerCommand implements Callable<Integer> {
         Settings settings = NodeSettings.read(OptionTable.server(), arguments);
         ServerConfig config = ServerConfigReader.read(settings, LocalHost.read());
         NodeSettings.startLogging(settings, config.isVerbose(), ServerCommand.class);
+        TaskRegistry tasks = TaskRegistry.install();
         if (config.recovery().isReset()) {
             PrintWriter out = spec.commandLine().getOut();
             try (var _ = new HeapSizeController(() -> {}).start()) {
@@ -68,13 +70,13 @@ final class ServerCommand implements Callable<Integer> {
             out.flush();
             return 0;
         }
-        return run(config);
+        return run(config, tasks);
     }
 
-    private static int run(ServerConfig config) throws InterruptedException {
+    private static int run(ServerConfig config, TaskRegistry tasks) throws InterruptedException {
         try (var signal = new StopSignal();
                 var heap = new HeapSizeController(MappedFilePages::release).start()) {
-            Optional<Server> started = signal.start(() -> Server.start(config));
+            Optional<Server> started = signal.start(() -> Server.start(config, tasks));
             if (started.isPresent()) {
                 serve(started.get(), signal, heap);
             }

@@ -14,6 +14,7 @@ import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
 import io.kvorum.model.Version;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -100,6 +101,7 @@ public final class ApiServerFactory {
             Registry registry,
             Store store,
             Audit audit,
+            TaskRegistry tasks,
             Supplier<List<String>> liveServers,
             Supplier<List<String>> storeAddresses) {
         String issuer = "https://kubernetes.default.svc." + settings.network().clusterDomain();
@@ -143,7 +145,8 @@ public final class ApiServerFactory {
                         List.of(HealthCheck.ofWrites(
                                 "etcd",
                                 "the store has " + store.outageReason(),
-                                () -> store.status().quorumLostAt() == null))));
+                                () -> store.status().quorumLostAt() == null)),
+                        tasks));
         server.start();
         return server;
     }

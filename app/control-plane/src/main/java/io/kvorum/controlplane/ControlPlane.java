@@ -11,6 +11,7 @@ import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.ValueEncryption;
@@ -30,6 +31,7 @@ public final class ControlPlane {
     private final ApiSettings apiSettings;
     private final ServerCertificates certificates;
     private final ShutdownStack parts;
+    private final TaskRegistry taskRegistry;
     private final InstantSource clock;
     private final PrometheusRegistry metrics = new PrometheusRegistry();
     private final LeaderMetrics leaderMetrics = new LeaderMetrics(metrics);
@@ -39,11 +41,16 @@ public final class ControlPlane {
      * @throws io.kvorum.model.OperatorError if an API server argument is invalid
      */
     public ControlPlane(
-            ControlPlaneSettings settings, ServerCertificates certificates, ShutdownStack parts, InstantSource clock) {
+            ControlPlaneSettings settings,
+            ServerCertificates certificates,
+            ShutdownStack parts,
+            TaskRegistry taskRegistry,
+            InstantSource clock) {
         this.settings = settings;
         this.apiSettings = ApiSettings.of(settings);
         this.certificates = certificates;
         this.parts = parts;
+        this.taskRegistry = taskRegistry;
         this.clock = clock;
     }
 
@@ -89,7 +96,9 @@ public final class ControlPlane {
                 "API server's lease",
                 servers.announce(settings.advertised().getAddress().getHostAddress()));
         Audit audit = parts.started("audit log", Audit.open(apiSettings.audit(), clock, metrics));
-        return parts.started("API server", api.apiServer(registry, store, audit, running::all, servers::etcdAddresses));
+        return parts.started(
+                "API server",
+                api.apiServer(registry, store, audit, taskRegistry, running::all, servers::etcdAddresses));
     }
 
     /**

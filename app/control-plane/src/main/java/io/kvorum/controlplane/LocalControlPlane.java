@@ -14,6 +14,7 @@ import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -91,7 +92,7 @@ public final class LocalControlPlane implements AutoCloseable {
                 List.of("127.0.0.1", "localhost"),
                 PeerIdentity.uriOf(member.id()));
 
-        var plane = new ControlPlane(settings, certificates, parts, clock);
+        var plane = new ControlPlane(settings, certificates, parts, new TaskRegistry(), clock);
         var store = plane.openStore(names, member, origin).store();
         if (!EmbeddedStoreStartup.awaitLeader(store, START_LIMIT)) {
             throw new OperatorError(

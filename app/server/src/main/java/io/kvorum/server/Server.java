@@ -36,6 +36,7 @@ import io.kvorum.membership.node.OwnNodePassword;
 import io.kvorum.metrics.MetricsApi;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.dns.DnsService;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -86,15 +87,16 @@ import org.slf4j.LoggerFactory;
 public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration BOOTSTRAP_LIMIT = Duration.ofMinutes(1);
-    private static final Duration AGENT_LIMIT = Duration.ofMinutes(2);
+    private static final Duration KUBELET_LIMIT = Duration.ofMinutes(2);
     private static final Path NODE_PASSWORD = Path.of("/etc/rancher/node/password");
     private static final Duration STORE_CHECK = Duration.ofMillis(250);
     /** Time for in-flight requests to finish when the server stops. */
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final ServerConfig config;
+    private final TaskRegistry taskRegistry;
     private final InstantSource clock = InstantSource.system();
-    private long begun;
+    private long startNanos;
     private ShutdownStack parts = new ShutdownStack();
     /** Null for embedded etcd. */
     private @Nullable SelectedDatastore datastore;
@@ -102,15 +104,16 @@ public final class Server implements AutoCloseable {
     private @Nullable ServerStore store;
     private @Nullable HttpsServer listener;
     /** Holds the API port while the server restarts in-process. */
-    private @Nullable HttpsServer meanwhile;
+    private @Nullable HttpsServer temporaryListener;
     /**
      * Opens when the server must stop during an in-process restart. Null during the first start, which a stop request cancels with an
      * interrupt instead.
      */
-    private @Nullable CountDownLatch stopAsked;
+    private @Nullable CountDownLatch stopRequest;
 
-    private Server(ServerConfig config) {
+    private Server(ServerConfig config, TaskRegistry taskRegistry) {
         this.config = config;
+        this.taskRegistry = taskRegistry;
     }
 
     /**
@@ -118,14 +121,14 @@ public final class Server implements AutoCloseable {
      *
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public static Server start(ServerConfig config) {
-        var server = new Server(config);
+    public static Server start(ServerConfig config, TaskRegistry taskRegistry) {
+        var server = new Server(config, taskRegistry);
         server.start();
         return server;
     }
 
     private void start() {
-        begun = System.nanoTime();
+        startNanos = System.nanoTime();
         try {
             startParts();
         } catch (BindFailed e) {
@@ -158,7 +161,7 @@ public final class Server implements AutoCloseable {
         RestoreDirectories directories = completeInterruptedChanges();
         boolean isUpgrade =
                 !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
-        if (meanwhile == null) {
+        if (temporaryListener == null) {
             ServerPorts.rejectTaken(config.listener());
         }
         datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
@@ -169,7 +172,7 @@ public final class Server implements AutoCloseable {
         @Nullable NodeRuntime runtime = config.runsAgent() ? startRuntime() : null;
         ServerFiles files = store.prepare();
         logProgress("loaded keys and certificates");
-        var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, clock);
+        var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
         ClusterMembership membership = store.open(plane, files);
         logProgress("opened the datastore");
         if (isUpgrade) {
@@ -185,11 +188,11 @@ public final class Server implements AutoCloseable {
         logProgress("the API server is listening");
         config.failOver().announce();
         startVirtualAddresses(files.certificates(), serving.api());
-        @Nullable Kubelet agent = runtime == null ? null : startAgent(files.certificates(), serving, runtime);
-        awaitFirstObjects(serving.api());
+        @Nullable Kubelet kubelet = runtime == null ? null : startKubelet(files.certificates(), serving, runtime);
+        awaitBootstrap(serving.api());
         plane.startLeaderTasks(serving.api(), store.store(), leaderTask(serving));
-        awaitRunningPods(agent);
-        if (agent != null) {
+        awaitRunningPods(kubelet);
+        if (kubelet != null) {
             registerNodePassword(files.certificates(), serving.api());
         }
         serving.snapshots().start();
@@ -224,7 +227,7 @@ public final class Server implements AutoCloseable {
         EventRecorder events = startEvents(certificates, api);
         ServerComponent snapshots = started(serverStore()
                 .snapshots(token::password, new ClusterApi(api, certificates.supervisor()), plane.metrics()));
-        Certificates upkeep = started(new Certificates(
+        Certificates certificateManager = started(new Certificates(
                 config.certificates(),
                 new Certificates.Environment(certificates, store, plane.metrics(), clock),
                 files.names(),
@@ -240,33 +243,34 @@ public final class Server implements AutoCloseable {
                         events,
                         snapshots,
                         plane.metrics(),
+                        taskRegistry,
                         clock),
                 datastore);
         health.forEach(this::started);
-        List<ServerComponent> routed = new ArrayList<>(List.of(membership, secrets, snapshots, upkeep));
+        List<ServerComponent> routed = new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager));
         routed.addAll(health);
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
-                .of(token::password, api, upkeep::joinedBy, tunnels, routed);
-        plane.exportMetricsOf(listen(certificates, upkeep.servingKeys(), supervisor));
+                .of(token::password, api, certificateManager::joinedBy, tunnels, routed);
+        plane.exportMetricsOf(listen(certificates, certificateManager.servingKeys(), supervisor));
         if (tunnels != null) {
             parts.started("node tunnels", tunnels);
         }
         writeKubeconfig(certificates);
-        upkeep.start();
+        certificateManager.start();
         membership.start();
         health.forEach(ServerComponent::start);
         return new Serving(api, events, membership, snapshots);
     }
 
     private void startVirtualAddresses(ServerCertificates certificates, ApiServer api) throws InterruptedException {
-        @Nullable String ofApi = config.listener().virtualAddress();
-        if (ofApi != null || !config.listener().servicePool().isEmpty()) {
+        @Nullable String apiAddress = config.listener().virtualAddress();
+        if (apiAddress != null || !config.listener().servicePool().isEmpty()) {
             parts.started(
                     "virtual IPs",
                     new LeaderVirtualIps(
                             serverStore().store(),
                             config.node().address(),
-                            ofApi,
+                            apiAddress,
                             config.listener().servicePool(),
                             () -> client("virtual-ip", api, certificates.live(certificates.supervisor()))));
         }
@@ -280,11 +284,12 @@ public final class Server implements AutoCloseable {
      * Waits for the bootstrap objects without a timeout: if the other servers are down or the disk is full, this server must keep
      * running for the repair.
      */
-    private void awaitFirstObjects(ApiServer api) throws InterruptedException {
-        while (!whileStoreServes(BOOTSTRAP_LIMIT, api::awaitBootstrap)) {
-            LOG.atWarn()
-                    .addKeyValue("afterMillis", afterMillis())
-                    .log("waiting for the datastore to accept writes; see earlier messages for the reason");
+    private void awaitBootstrap(ApiServer api) throws InterruptedException {
+        if (!whileStoreServes(BOOTSTRAP_LIMIT, api::awaitBootstrap)) {
+            LOG.atWarn().log("waiting for the datastore to accept writes; see earlier messages for the reason");
+            while (!api.awaitBootstrap(STORE_CHECK)) {
+                rejectStopped();
+            }
         }
     }
 
@@ -292,11 +297,12 @@ public final class Server implements AutoCloseable {
      * Waits until the node is ready to run pods. Returns early if a datastore migration is pending, because other servers cannot join
      * before the migration.
      */
-    private void awaitRunningPods(@Nullable Kubelet agent) throws InterruptedException {
-        if (agent != null
+    private void awaitRunningPods(@Nullable Kubelet kubelet) throws InterruptedException {
+        if (kubelet != null
                 && !whileStoreServes(
-                        AGENT_LIMIT, limit -> serverStore().isToChange() || agent.awaitRunningPods(limit))) {
-            LOG.atWarn().addKeyValue("waited", AGENT_LIMIT).log("the kubelet is not ready to run pods yet");
+                        KUBELET_LIMIT,
+                        limit -> serverStore().isMigrationPending() || kubelet.awaitRunningPods(limit))) {
+            LOG.atWarn().addKeyValue("waited", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
         }
     }
 
@@ -401,7 +407,7 @@ public final class Server implements AutoCloseable {
     }
 
     private HttpsServer listen(ServerCertificates certificates, ReloadableKeyManager keys, Endpoint endpoint) {
-        endMeanwhile();
+        closeTemporaryListener();
         var server = new HttpsServer(
                 HttpConfig.listeningOn(ServerPorts.listen(config.listener())),
                 new Tls(
@@ -417,7 +423,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Starts this server's kubelet. A new cluster rejects its first node until the bootstrap objects exist; the kubelet retries. */
-    private Kubelet startAgent(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
+    private Kubelet startKubelet(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
             throws InterruptedException {
         ApiServer api = serving.api();
         Path directory = config.agentDirectory();
@@ -439,17 +445,17 @@ public final class Server implements AutoCloseable {
                         serving.membership().etcdAnnotations(config.node().address())));
         parts.started("DNS service", new DnsService(supervisor, config.network().clusterDns()))
                 .start();
-        Kubelet agent = parts.started("kubelet", KubeletStartup.start(config, certificates, clients, runtime, clock));
-        parts.started("node shutdown", new NodeShutdown(agent));
+        Kubelet kubelet = parts.started("kubelet", KubeletStartup.start(config, certificates, clients, runtime, clock));
+        parts.started("node shutdown", new NodeShutdown(kubelet));
         if (config.cluster().sharesImages()) {
             new RegistryMirrorStartup(
                             KubeletStartup.listener(config, certificates),
                             certificates.live(certificates.kubelet(name, directory)),
                             certificates.serverAuthorities(),
-                            agent)
+                            kubelet)
                     .start(parts, runtime);
         }
-        return agent;
+        return kubelet;
     }
 
     /** Registers this node's password. Runs after the node is ready, because hashing takes half a second on a slow CPU. */
@@ -478,10 +484,7 @@ public final class Server implements AutoCloseable {
     private boolean whileStoreServes(Duration limit, Waiting waiting) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         while (!waiting.isOver(STORE_CHECK)) {
-            serverStore().rejectStopped();
-            if (stopAsked != null && stopAsked.getCount() == 0) {
-                throw new OperatorError("received a stop request during startup");
-            }
+            rejectStopped();
             if (System.nanoTime() > end) {
                 return false;
             }
@@ -489,12 +492,17 @@ public final class Server implements AutoCloseable {
         return true;
     }
 
-    private void logProgress(String what) {
-        LOG.atInfo().addKeyValue("afterMillis", afterMillis()).log(what);
+    private void rejectStopped() {
+        serverStore().rejectStopped();
+        if (stopRequest != null && stopRequest.getCount() == 0) {
+            throw new OperatorError("received a stop request during startup");
+        }
     }
 
-    private long afterMillis() {
-        return (System.nanoTime() - begun) / 1_000_000;
+    private void logProgress(String what) {
+        LOG.atInfo()
+                .addKeyValue("afterMillis", (System.nanoTime() - startNanos) / 1_000_000)
+                .log(what);
     }
 
     /**
@@ -505,7 +513,7 @@ public final class Server implements AutoCloseable {
     public void awaitStop(CountDownLatch asked) throws InterruptedException {
         while (!asked.await(STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
             serverStore().rejectStopped();
-            if (serverStore().isToChange()) {
+            if (serverStore().isMigrationPending()) {
                 restart(asked);
             }
         }
@@ -515,11 +523,11 @@ public final class Server implements AutoCloseable {
     private void restart(CountDownLatch asked) {
         LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
         Objects.requireNonNull(listener).rejectNew();
-        meanwhile = UnavailableApi.open(config);
+        temporaryListener = UnavailableApi.open(config);
         parts.close();
         parts = new ShutdownStack();
         listener = null;
-        stopAsked = asked;
+        stopRequest = asked;
         try {
             start();
         } catch (OperatorError e) {
@@ -530,10 +538,10 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void endMeanwhile() {
-        if (meanwhile != null) {
-            meanwhile.stop(Duration.ZERO);
-            meanwhile = null;
+    private void closeTemporaryListener() {
+        if (temporaryListener != null) {
+            temporaryListener.stop(Duration.ZERO);
+            temporaryListener = null;
         }
     }
 
@@ -543,7 +551,7 @@ public final class Server implements AutoCloseable {
         if (listener != null) {
             listener.rejectNew();
         }
-        endMeanwhile();
+        closeTemporaryListener();
         parts.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.status;
 
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -33,7 +34,8 @@ final class CachedValue<T> implements Supplier<T> {
     private synchronized CompletableFuture<Computed<T>> current() {
         if (latest == null || isOutdated(latest)) {
             latest = CompletableFuture.supplyAsync(
-                    () -> new Computed<>(source.get(), nanoTime.getAsLong()), Thread::startVirtualThread);
+                    () -> new Computed<>(source.get(), nanoTime.getAsLong()),
+                    work -> Threads.start("cluster-status", work));
         }
         return latest;
     }

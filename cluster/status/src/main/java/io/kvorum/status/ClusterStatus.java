@@ -46,6 +46,7 @@ public record ClusterStatus(
      *
      * @param role {@code leader}, {@code follower} or {@code learner}
      * @param lagEntries the number of committed entries that it has not applied, if known
+     * @param tasks its background tasks that are not healthy; null if it is unreachable or runs an earlier release
      */
     public record Server(
             String name,
@@ -53,7 +54,21 @@ public record ClusterStatus(
             String role,
             boolean isReachable,
             @Nullable String version,
-            @Nullable Long lagEntries) {}
+            @Nullable Long lagEntries,
+            @Nullable List<Task> tasks) {}
+
+    /**
+     * A background task that is not healthy.
+     *
+     * @param state {@code retrying}, {@code failed} or {@code hung}
+     * @param message one line with the task, its subject, and the duration and reason of its state
+     */
+    public record Task(String name, String state, String message) {
+        /** Returns true if the task has failed or hangs, as opposed to waiting for its environment. */
+        public boolean isBroken() {
+            return !state.equals("retrying");
+        }
+    }
 
     /** A Node. Without a quorum, its state comes from this server's replica. */
     public record Node(String name, boolean isReady, String roles, String version) {}

@@ -7,8 +7,10 @@ import tools.jackson.databind.JsonNode;
  * The fields of a Node that the status uses.
  *
  * @param address its {@code InternalIP}; empty if it has none
+ * @param readyMessage the message of its Ready condition
  */
-public record NodeState(String name, String address, boolean isReady, List<String> roles, String version) {
+public record NodeState(
+        String name, String address, boolean isReady, String readyMessage, List<String> roles, String version) {
     private static final String ROLE = "node-role.kubernetes.io/";
 
     public NodeState {
@@ -21,6 +23,7 @@ public record NodeState(String name, String address, boolean isReady, List<Strin
                 node.path("metadata").path("name").asString(""),
                 field(status.path("addresses"), "InternalIP", "address"),
                 field(status.path("conditions"), "Ready", "status").equals("True"),
+                field(status.path("conditions"), "Ready", "message"),
                 node.path("metadata").path("labels").propertyNames().stream()
                         .filter(label -> label.startsWith(ROLE))
                         .map(label -> label.substring(ROLE.length()))

@@ -34,6 +34,11 @@ record Observation(
             return report == null ? member.name() : report.name();
         }
 
+        @Nullable
+        List<ClusterStatus.Task> tasks() {
+            return report == null ? null : report.tasks();
+        }
+
         /** Assumes that a server of an earlier release is connected if it responds. */
         boolean isConnected() {
             return isReachable && (report == null || report.replica().isConnected());

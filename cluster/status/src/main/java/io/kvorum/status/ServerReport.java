@@ -1,18 +1,41 @@
 package io.kvorum.status;
 
+import io.kvorum.model.task.TaskHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.ClusterStatus.Task;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The state that one server reports about itself. Servers of different releases exchange it, so fields may only be added. */
+/**
+ * The state that one server reports about itself. Servers of different releases exchange it, so fields may only be added.
+ *
+ * @param tasks the background tasks that are not healthy; null from an earlier release
+ */
 record ServerReport(
         String name,
         String version,
         DatastoreProbe.Replica replica,
         SnapshotState snapshots,
-        @Nullable Certificate nextExpiry) {
+        @Nullable Certificate nextExpiry,
+        @Nullable List<Task> tasks) {
+    /** Keeps a report below the size that {@link PeerClient} accepts. */
+    private static final int MAX_TASKS = 20;
+
+    /** Selects the tasks for a report, starting with the worst state. */
+    static List<Task> unhealthy(List<TaskHealth> all) {
+        return all.stream()
+                .filter(task -> task.state() != TaskHealth.State.HEALTHY)
+                .sorted(Comparator.comparing(TaskHealth::state).reversed())
+                .limit(MAX_TASKS)
+                .map(task -> new Task(task.name(), task.state().name().toLowerCase(Locale.ROOT), task.describe()))
+                .toList();
+    }
+
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
@@ -27,6 +50,7 @@ record ServerReport(
                 .put("s3SnapshotOverdue", snapshots.isS3Overdue());
         json.set("snapshots", StatusJson.write(snapshots.latest()));
         json.set("nextExpiry", StatusJson.write(nextExpiry));
+        json.set("tasks", StatusJson.write(tasks));
         return json;
     }
 
@@ -44,6 +68,7 @@ record ServerReport(
                         StatusJson.snapshots(json.path("snapshots")),
                         json.path("localSnapshotOverdue").asBoolean(false),
                         json.path("s3SnapshotOverdue").asBoolean(false)),
-                StatusJson.certificate(json.path("nextExpiry")));
+                StatusJson.certificate(json.path("nextExpiry")),
+                StatusJson.tasks(json.path("tasks")));
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.status;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Health;
 import io.kvorum.status.ClusterStatus.RestoreTest;
+import io.kvorum.status.ClusterStatus.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,9 @@ final class StatusAssessment {
      */
     private static final Duration MIN_VALIDITY = Duration.ofDays(30);
 
-    private static final int MAX_NAMES = 5;
+    private static final int MAX_NODES = 5;
+    private static final int MAX_TASKS = 3;
+    private static final int MAX_MESSAGE_LENGTH = 400;
 
     private final Observation seen;
     private final List<Observation.Server> servers;
@@ -47,8 +51,9 @@ final class StatusAssessment {
         problems.addAll(seen.datastore().usage().alarms());
         boolean isUnavailable = !problems.isEmpty();
         servers.forEach(server -> problem(server).ifPresent(problems::add));
+        servers.forEach(server -> problems.addAll(taskProblems(server)));
+        problems.addAll(nodeProblems());
         Stream.of(
-                        nodeProblem(),
                         quotaProblem(),
                         overdue(SnapshotState::isLocalOverdue, "saved"),
                         overdue(SnapshotState::isS3Overdue, "uploaded to S3"),
@@ -123,7 +128,8 @@ final class StatusAssessment {
                 role(server),
                 server.isReachable(),
                 version,
-                server.lagEntries());
+                server.lagEntries(),
+                server.tasks());
     }
 
     private String role(Observation.Server server) {
@@ -151,22 +157,41 @@ final class StatusAssessment {
                 .map(lag -> "The replica of server %s is %d entries behind.".formatted(name, lag));
     }
 
-    private Optional<String> nodeProblem() {
-        if (seen.nodes() == null) {
-            return Optional.of("The API server of %s did not list the nodes.".formatted(seen.reportedBy()));
-        }
-        List<String> names = nodes.stream()
-                .filter(node -> !node.isReady())
-                .map(NodeState::name)
+    /** Omits the tasks that are retrying, because they are the consequence of another problem, such as a lost quorum. */
+    private static List<String> taskProblems(Observation.Server server) {
+        List<String> broken = Stream.ofNullable(server.tasks())
+                .flatMap(List::stream)
+                .filter(Task::isBroken)
+                .map(task ->
+                        sentence("A background task of server %s is broken".formatted(server.name()), task.message()))
                 .toList();
-        if (names.size() <= 1) {
-            return names.stream().findFirst().map(name -> "Node " + name + " is not ready.");
+        return limited(
+                broken, MAX_TASKS, _ -> "More background tasks of server %s are broken.".formatted(server.name()));
+    }
+
+    private List<String> nodeProblems() {
+        if (seen.nodes() == null) {
+            return List.of("The API server of %s did not list the nodes.".formatted(seen.reportedBy()));
         }
-        return Optional.of("%d nodes are not ready: %s%s."
-                .formatted(
-                        names.size(),
-                        String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES))),
-                        names.size() > MAX_NAMES ? " and others" : ""));
+        List<String> notReady = nodes.stream()
+                .filter(node -> !node.isReady())
+                .map(node -> sentence("Node %s is not ready".formatted(node.name()), node.readyMessage()))
+                .toList();
+        return limited(notReady, MAX_NODES, "In total, %d nodes are not ready."::formatted);
+    }
+
+    /** @param summary returns the last sentence of a list that is too long, given the size of that list */
+    private static List<String> limited(List<String> problems, int limit, IntFunction<String> summary) {
+        return problems.size() <= limit
+                ? problems
+                : Stream.concat(problems.stream().limit(limit), Stream.of(summary.apply(problems.size())))
+                        .toList();
+    }
+
+    /** Shortens the detail, which another host has written. */
+    private static String sentence(String problem, String detail) {
+        String text = detail.length() <= MAX_MESSAGE_LENGTH ? detail : detail.substring(0, MAX_MESSAGE_LENGTH) + "...";
+        return problem + (text.isEmpty() ? "" : ": " + text) + (text.endsWith(".") ? "" : ".");
     }
 
     /** Reports the largest replica, because any member that exceeds the quota raises the alarm. */

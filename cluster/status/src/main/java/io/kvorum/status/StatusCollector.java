@@ -42,9 +42,9 @@ final class StatusCollector {
     }
 
     ClusterStatus collect() {
-        BackgroundTask<Optional<String>> outage = BackgroundTask.start(datastore::outage);
-        BackgroundTask<Usage> usage = BackgroundTask.start(datastore::usage);
-        BackgroundTask<List<NodeState>> listing = BackgroundTask.start(nodes);
+        AsyncCall<Optional<String>> outage = AsyncCall.start(datastore::outage);
+        AsyncCall<Usage> usage = AsyncCall.start(datastore::usage);
+        AsyncCall<List<NodeState>> listing = AsyncCall.start(nodes);
         List<NodeState> known =
                 datastore.isReplicated() ? List.of() : listing.within(LIMIT).orElse(List.of());
         List<Observation.Server> servers = query(datastore.members(known));
@@ -71,7 +71,7 @@ final class StatusCollector {
      * Returns the reason why the datastore is unavailable, or null. Waits for a slow read only if the read can still succeed. A member
      * still reports its leader for a moment after the majority is lost.
      */
-    private @Nullable String outage(BackgroundTask<Optional<String>> read, List<Observation.Server> servers) {
+    private @Nullable String outage(AsyncCall<Optional<String>> read, List<Observation.Server> servers) {
         boolean canSucceed = datastore.replica().isConnected()
                 && (!datastore.isReplicated() || new ServerCount(servers).hasReachableMajority());
         return read.within(canSucceed ? LIMIT : PeerClient.CONNECT_LIMIT)
@@ -87,8 +87,8 @@ final class StatusCollector {
         Long before = datastore.replica().appliedIndex();
         List<Member> others =
                 members.stream().filter(member -> !member.isSelf()).toList();
-        List<BackgroundTask<Optional<ServerReport>>> requests = others.stream()
-                .map(member -> BackgroundTask.start(() -> peers.report(member.address())))
+        List<AsyncCall<Optional<ServerReport>>> requests = others.stream()
+                .map(member -> AsyncCall.start(() -> peers.report(member.address())))
                 .toList();
         List<Observation.Server> servers = new ArrayList<>();
         for (int i = 0; i < others.size(); i++) {

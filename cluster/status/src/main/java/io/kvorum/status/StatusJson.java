@@ -8,8 +8,10 @@ import io.kvorum.status.ClusterStatus.Quorum;
 import io.kvorum.status.ClusterStatus.RestoreTest;
 import io.kvorum.status.ClusterStatus.Server;
 import io.kvorum.status.ClusterStatus.Snapshots;
+import io.kvorum.status.ClusterStatus.Task;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -52,7 +54,20 @@ public final class StatusJson {
                 .put("role", server.role())
                 .put("reachable", server.isReachable())
                 .put("version", server.version())
-                .put("lagEntries", server.lagEntries());
+                .put("lagEntries", server.lagEntries())
+                .set("tasks", write(server.tasks()));
+    }
+
+    static JsonNode write(@Nullable List<Task> tasks) {
+        if (tasks == null) {
+            return JsonNodeFactory.instance.nullNode();
+        }
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        tasks.forEach(task -> json.addObject()
+                .put("name", task.name())
+                .put("state", task.state())
+                .put("message", task.message()));
+        return json;
     }
 
     private static ObjectNode write(Node node) {
@@ -118,7 +133,20 @@ public final class StatusJson {
                 json.path("role").asString(""),
                 json.path("reachable").asBoolean(false),
                 string(json.path("version")),
-                number(json.path("lagEntries")));
+                number(json.path("lagEntries")),
+                tasks(json.path("tasks")));
+    }
+
+    /** Reads a server's {@code tasks}; null if the server did not report them. */
+    public static @Nullable List<Task> tasks(JsonNode json) {
+        return json.isArray()
+                ? json.valueStream()
+                        .map(task -> new Task(
+                                task.path("name").asString(""),
+                                task.path("state").asString(""),
+                                task.path("message").asString("")))
+                        .toList()
+                : null;
     }
 
     private static Node node(JsonNode json) {

@@ -2,6 +2,7 @@ package io.kvorum.status;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.model.Version;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
@@ -43,6 +44,7 @@ public final class StatusService implements ServerComponent {
     private final LocalServer server;
     private final DatastoreProbe datastore;
     private final Supplier<Optional<SnapshotHealth>> snapshots;
+    private final TaskRegistry tasks;
     private final InstantSource clock;
     private final Supplier<Optional<Certificate>> nextExpiry;
     private final Supplier<ClusterStatus> status;
@@ -57,10 +59,12 @@ public final class StatusService implements ServerComponent {
             LocalServer server,
             DatastoreProbe datastore,
             Supplier<Optional<SnapshotHealth>> snapshots,
+            TaskRegistry tasks,
             InstantSource clock) {
         this.server = server;
         this.datastore = datastore;
         this.snapshots = snapshots;
+        this.tasks = tasks;
         this.clock = clock;
         this.nextExpiry = new CachedValue<>(this::readNextExpiry, CERTIFICATE_LIFETIME, System::nanoTime);
         ServerCertificates certificates = server.certificates();
@@ -116,7 +120,8 @@ public final class StatusService implements ServerComponent {
                         .get()
                         .map(health -> SnapshotState.of(health, clock.instant(), uptime))
                         .orElse(SnapshotState.NONE),
-                nextExpiry.get().orElse(null));
+                nextExpiry.get().orElse(null),
+                ServerReport.unhealthy(tasks.all()));
     }
 
     private Optional<Certificate> readNextExpiry() {

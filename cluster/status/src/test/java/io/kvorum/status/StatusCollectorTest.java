@@ -2,6 +2,8 @@ package io.kvorum.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.task.TaskHealth;
+import io.kvorum.model.task.TaskHealth.State;
 import io.kvorum.snapshots.SnapshotHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Health;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +40,9 @@ final class StatusCollectorTest {
             new Member("b", "10.0.0.2", false, false, false),
             new Member("c", "10.0.0.3", false, false, false)));
     private final List<NodeState> nodes =
-            new ArrayList<>(List.of(new NodeState("b", "10.0.0.2", true, List.of("control-plane"), "v0")));
-    private ServerReport self =
-            new ServerReport("a", "v1", new Replica(true, true, 5000L, 10L, null), SnapshotState.NONE, VALID);
+            new ArrayList<>(List.of(new NodeState("b", "10.0.0.2", true, "", List.of("control-plane"), "v0")));
+    private ServerReport self = new ServerReport(
+            "a", "v1", new Replica(true, true, 5000L, 10L, null), SnapshotState.NONE, VALID, List.of());
     private Usage usage = new Usage(10L, 100L, List.of());
     private boolean isReplicated = true;
     private @Nullable String outage;
@@ -101,7 +104,8 @@ final class StatusCollectorTest {
         ClusterStatus status = collect();
 
         assertThat(status.health()).isEqualTo(Health.HEALTHY);
-        assertThat(status.servers()).contains(new ClusterStatus.Server("b", "10.0.0.2", "follower", true, "v0", null));
+        assertThat(status.servers())
+                .contains(new ClusterStatus.Server("b", "10.0.0.2", "follower", true, "v0", null, null));
     }
 
     @Test
@@ -127,15 +131,76 @@ final class StatusCollectorTest {
 
     @Test
     void nodeThatIsNotReadyIsAProblem() {
-        nodes.add(new NodeState("till", "10.0.0.9", false, List.of(), "v1"));
+        nodes.add(new NodeState("till", "10.0.0.9", false, "", List.of(), "v1"));
 
         assertThat(collect().problems()).containsExactly("Node till is not ready.");
     }
 
     @Test
+    void firstNodesThatAreNotReadyHaveTheMessageOfTheirCondition() {
+        for (int i = 0; i < 7; i++) {
+            nodes.add(new NodeState("n" + i, "", false, "Kubelet stopped posting node status.", List.of(), "v1"));
+        }
+
+        assertThat(collect().problems())
+                .hasSize(6)
+                .startsWith("Node n0 is not ready: Kubelet stopped posting node status.")
+                .endsWith("In total, 7 nodes are not ready.");
+    }
+
+    @Test
+    void brokenTaskOfAnotherServerIsAProblem() {
+        peers.put(
+                "10.0.0.2", Optional.of(withTasks(report("b", 5000), List.of(task(State.RETRYING), task(State.HUNG)))));
+
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.DEGRADED);
+        assertThat(status.problems())
+                .containsExactly("A background task of server b is broken: example: hung for 12s: a reason.");
+        assertThat(StatusJson.read(StatusJson.write(status))).isEqualTo(status);
+    }
+
+    @Test
+    void retryingTaskIsListedButIsNotAProblem() {
+        self = withTasks(self, List.of(task(State.HEALTHY), task(State.RETRYING)));
+
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.HEALTHY);
+        assertThat(status.servers().getFirst().tasks())
+                .containsExactly(new ClusterStatus.Task("example", "retrying", "example: retrying for 12s: a reason"));
+    }
+
+    @Test
+    void manyTasksHideNeitherALostQuorumNorABrokenTask() {
+        List<TaskHealth> tasks = new ArrayList<>(Collections.nCopies(100, task(State.RETRYING)));
+        tasks.addAll(Collections.nCopies(10, task(State.FAILED)));
+        self = withTasks(self, tasks);
+        peers.clear();
+        outage = "no quorum";
+
+        assertThat(collect().problems())
+                .hasSize(7)
+                .startsWith("No quorum: writes need 2 of 3 servers, but a reaches only 1.")
+                .endsWith("More background tasks of server a are broken.");
+    }
+
+    @Test
+    void reportOfAnEarlierReleaseHasNoTasks() {
+        peers.put(
+                "10.0.0.2", Optional.of(ServerReport.of(report("b", 5000).json().without("tasks"))));
+
+        ClusterStatus status = collect();
+
+        assertThat(status.health()).isEqualTo(Health.HEALTHY);
+        assertThat(status.servers().get(1).tasks()).isNull();
+    }
+
+    @Test
     void certificateThatExpiresSoonIsAProblem() {
         var expiring = new Certificate("client.crt", NOW.plus(Duration.ofDays(3)));
-        self = new ServerReport("a", "v1", self.replica(), SnapshotState.NONE, expiring);
+        self = new ServerReport("a", "v1", self.replica(), SnapshotState.NONE, expiring, List.of());
 
         assertThat(collect().problems())
                 .containsExactly("Certificate client.crt on a expires at 2026-05-04T12:00:00Z.");
@@ -209,7 +274,17 @@ final class StatusCollectorTest {
     }
 
     private static ServerReport report(String name, Replica replica, SnapshotState snapshots) {
-        return new ServerReport(name, "v1", replica, snapshots, VALID);
+        return new ServerReport(name, "v1", replica, snapshots, VALID, List.of());
+    }
+
+    private static ServerReport withTasks(ServerReport report, List<TaskHealth> tasks) {
+        return new ServerReport(
+                report.name(), "v1", report.replica(), report.snapshots(), VALID, ServerReport.unhealthy(tasks));
+    }
+
+    private static TaskHealth task(State state) {
+        return new TaskHealth(
+                "example", "", state, Duration.ofSeconds(12), "a reason", Optional.empty(), Optional.empty(), false);
     }
 
     private ClusterStatus collect() {

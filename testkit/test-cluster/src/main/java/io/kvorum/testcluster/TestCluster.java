@@ -24,6 +24,7 @@ import io.kvorum.model.Revision;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.Version;
 import io.kvorum.model.argument.ArgumentValues;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
@@ -136,7 +137,8 @@ final class TestCluster implements AutoCloseable {
                         metrics,
                         clock,
                         random,
-                        List.of()));
+                        List.of(),
+                        new TaskRegistry()));
     }
 
     String url() {

@@ -68,7 +68,8 @@ final class HealthPage {
             }
             Optional<String> failure = check.failure().get();
             isWell &= failure.isEmpty();
-            text.append(failure.map(why -> "[-]" + check.name() + " failed: " + why + "\n")
+            text.append(failure.map(why -> check.isReasonPublic() ? why : "reason withheld")
+                    .map(why -> "[-]" + check.name() + " failed: " + why + "\n")
                     .orElse("[+]" + check.name() + " ok\n"));
         }
         excluded.stream()

@@ -72,7 +72,7 @@ public final class NonResourceHandler {
         this.externalAddress = externalAddress;
         this.alive = new HealthPage("livez", health.alive(), health.ready());
         this.ready = new HealthPage("readyz", health.ready(), health.ready());
-        this.healthy = new HealthPage("healthz", health.alive(), health.ready());
+        this.healthy = new HealthPage("healthz", health.withTasks(health.alive()), health.withTasks(health.ready()));
         this.indicators = new HealthIndicators(List.of(alive, ready, healthy));
     }
 
@@ -81,11 +81,16 @@ public final class NonResourceHandler {
      *
      * @param alive liveness checks, whose failure requires a restart
      * @param ready readiness checks, including the liveness checks
+     * @param tasks the check of the background tasks, which only {@code /healthz} includes
      */
-    public record Health(List<HealthCheck> alive, List<HealthCheck> ready) {
+    public record Health(List<HealthCheck> alive, List<HealthCheck> ready, HealthCheck tasks) {
         public Health {
             alive = List.copyOf(alive);
             ready = List.copyOf(ready);
+        }
+
+        private List<HealthCheck> withTasks(List<HealthCheck> checks) {
+            return Stream.concat(checks.stream(), Stream.of(tasks)).toList();
         }
     }
 

@@ -1,8 +1,9 @@
 package io.kvorum.cli.process;
 
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the heap as small as the load allows. Runs until closed, on a platform thread because busy virtual threads would delay it.
@@ -12,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * is collected many times a second, which promotes short-lived objects.
  */
 public final class HeapSizeController implements AutoCloseable {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(4);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration FIRST_CHECK = Duration.ofSeconds(4);
     /** The minimum old generation growth that triggers a full collection; freeing less does not justify the pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
     /** Growth that triggers a collection before the next check. */
@@ -29,7 +30,7 @@ public final class HeapSizeController implements AutoCloseable {
      */
     private static final long STILL_BUSY_COLLECTIONS = 4;
     /** Idle checks before the young generation shrinks. Each resize costs a full collection. */
-    private static final int CALM_LOOKS = 6;
+    private static final int IDLE_CHECKS = 6;
 
     /** The serial collector's heap. */
     interface Heap {
@@ -52,12 +53,19 @@ public final class HeapSizeController implements AutoCloseable {
         void collect(boolean isYoungLarge);
     }
 
-    private final Semaphore wakeUps = new Semaphore(0);
-    private volatile boolean isClosed;
+    private final BackgroundTask task = BackgroundTask.named("heap-size")
+            .onPlatformThread()
+            .every(this::untilNextCheck)
+            .build(this::step);
     private volatile boolean isReady;
     private final Runnable calm;
+    /** Null before the first run, because finding the heap would slow down the caller of {@link #start}. */
+    private @Nullable Heap processHeap;
+    /** Null until the node is ready. */
+    private @Nullable Long nextCheckNanos;
+
     private long youngCollections;
-    private int calmLooks;
+    private int idleChecks;
     private boolean isBusy;
 
     /** @param calm runs after startup, and once whenever the process has been idle for a minute */
@@ -67,48 +75,53 @@ public final class HeapSizeController implements AutoCloseable {
 
     /** Starts reacting to fast growth, as when a server catches up. Does nothing with a collector that releases memory automatically. */
     public HeapSizeController start() {
-        Thread.ofPlatform()
-                .daemon()
-                .name("heap-collector")
-                .start(() -> SerialHeap.ofThisProcess().ifPresent(this::run));
+        task.start();
         return this;
     }
 
     /** Starts the periodic checks, whose pauses would have slowed down startup. */
     public void nodeIsReady() {
         isReady = true;
-        wakeUps.release();
+        task.wake();
     }
 
-    private void run(Heap heap) {
-        try {
-            heap.onAlert(wakeUps::release);
-            while (!isReady && !isClosed) {
-                heap.alertAt(Math.max(alertBytes(heap), START_BYTES));
-                wakeUps.acquire();
-                if (heap.oldBytes() >= START_BYTES) {
-                    alerted(heap);
-                }
+    private void step() {
+        if (processHeap == null) {
+            Optional<Heap> found = SerialHeap.ofThisProcess();
+            if (found.isEmpty()) {
+                task.cancel();
+                return;
             }
-            youngCollections = heap.youngCollections();
-            long nextLook = System.nanoTime() + FIRST_LOOK.toNanos();
-            while (!isClosed) {
-                heap.alertAt(alertBytes(heap));
-                if (wakeUps.tryAcquire(nextLook - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    alerted(heap);
-                }
-                if (System.nanoTime() - nextLook >= 0) {
-                    boolean isFirst = heap.survivedBytes() == 0;
-                    look(heap);
-                    if (isFirst) {
-                        calm.run();
-                    }
-                    nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            found.get().onAlert(task::wake);
+            processHeap = found.get();
         }
+        Heap heap = processHeap;
+        long leastAlertBytes = isReady ? 0 : START_BYTES;
+        if (heap.oldBytes() >= leastAlertBytes) {
+            alerted(heap);
+        }
+        if (isReady) {
+            checkIfDue(heap);
+        }
+        heap.alertAt(Math.max(alertBytes(heap), leastAlertBytes));
+    }
+
+    private void checkIfDue(Heap heap) {
+        if (nextCheckNanos == null) {
+            youngCollections = heap.youngCollections();
+            nextCheckNanos = System.nanoTime() + FIRST_CHECK.toNanos();
+        } else if (System.nanoTime() - nextCheckNanos >= 0) {
+            boolean isFirst = heap.survivedBytes() == 0;
+            check(heap);
+            if (isFirst) {
+                calm.run();
+            }
+            nextCheckNanos = System.nanoTime() + CHECK_INTERVAL.toNanos();
+        }
+    }
+
+    private Duration untilNextCheck() {
+        return nextCheckNanos == null ? CHECK_INTERVAL : Duration.ofNanos(nextCheckNanos - System.nanoTime());
     }
 
     private static long alertBytes(Heap heap) {
@@ -123,14 +136,14 @@ public final class HeapSizeController implements AutoCloseable {
      * checks.
      */
     void alerted(Heap heap) {
-        if (!isClosed && heap.oldBytes() >= alertBytes(heap)) {
+        if (heap.oldBytes() >= alertBytes(heap)) {
             heap.collect(true);
             isBusy = true;
-            calmLooks = 0;
+            idleChecks = 0;
         }
     }
 
-    void look(Heap heap) {
+    void check(Heap heap) {
         boolean wasBusy = isBusy;
         followLoad(heap.youngCollections());
         long survived = heap.survivedBytes();
@@ -138,7 +151,7 @@ public final class HeapSizeController implements AutoCloseable {
         if (hasGrown || isBusy != wasBusy) {
             heap.collect(isBusy);
         }
-        if (calmLooks == CALM_LOOKS) {
+        if (idleChecks == IDLE_CHECKS) {
             calm.run();
         }
     }
@@ -146,13 +159,12 @@ public final class HeapSizeController implements AutoCloseable {
     private void followLoad(long collections) {
         boolean isLoaded = collections - youngCollections >= (isBusy ? STILL_BUSY_COLLECTIONS : BUSY_COLLECTIONS);
         youngCollections = collections;
-        calmLooks = isLoaded ? 0 : calmLooks + 1;
-        isBusy = isLoaded || (isBusy && calmLooks < CALM_LOOKS);
+        idleChecks = isLoaded ? 0 : idleChecks + 1;
+        isBusy = isLoaded || (isBusy && idleChecks < IDLE_CHECKS);
     }
 
     @Override
     public void close() {
-        isClosed = true;
-        wakeUps.release();
+        task.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.cli.process;
 
+import io.kvorum.model.task.Threads;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -18,7 +19,7 @@ public final class StopSignal implements AutoCloseable {
 
     public StopSignal() {
         // The signal runs this hook, and the process exits when it returns.
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
+        Runtime.getRuntime().addShutdownHook(Threads.platform("stop").newThread(() -> {
             ask();
             try {
                 stopped.await();

@@ -14,14 +14,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the status as one screen. Nodes are only counted, so the length does not grow with the cluster. */
 record StatusText(ClusterStatus status) {
     private static final List<String> SIZE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final String UNKNOWN = "-";
+    private static final int MAX_TASKS = 3;
 
     String text() {
         List<String> lines = new ArrayList<>(table(summary()));
@@ -51,7 +54,27 @@ record StatusText(ClusterStatus status) {
             rows.add(List.of("Restore test:", restoreTest()));
         }
         rows.add(List.of("Next expiry:", certificate()));
+        String retrying = status.servers().stream()
+                .flatMap(server -> retrying(server).stream())
+                .collect(Collectors.joining("; "));
+        // Without a quorum, most tasks are retrying.
+        if (!retrying.isEmpty() && status.health() != ClusterStatus.Health.UNAVAILABLE) {
+            rows.add(List.of("Retrying:", retrying));
+        }
         return rows;
+    }
+
+    private static Optional<String> retrying(Server server) {
+        List<String> names = Stream.ofNullable(server.tasks())
+                .flatMap(List::stream)
+                .filter(task -> !task.isBroken())
+                .map(ClusterStatus.Task::name)
+                .distinct()
+                .toList();
+        String first = names.stream().limit(MAX_TASKS).collect(Collectors.joining(", "));
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(first + (names.size() > MAX_TASKS ? " and others" : "") + " on " + server.name());
     }
 
     private String quorum() {

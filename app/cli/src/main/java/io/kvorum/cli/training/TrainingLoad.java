@@ -3,6 +3,7 @@ package io.kvorum.cli.training;
 import static io.kvorum.cli.training.TrainingClient.JSON;
 import static io.kvorum.cli.training.TrainingClient.PROTOBUF;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class TrainingLoad {
     private void run(int rounds) throws IOException, InterruptedException, ExecutionException {
         try (TrainingClient admin = connect("");
                 TrainingClient account = connect(token(admin));
-                ExecutorService workers = Executors.newFixedThreadPool(WORKERS)) {
+                ExecutorService workers = Executors.newFixedThreadPool(WORKERS, Threads.platform("training"))) {
             admin.create(CORE + "configmaps", "{'metadata':{'name':'watched'}}");
             admin.create(
                     CORE + "services",

@@ -16,7 +16,7 @@ class HeapSizeControllerTest {
     void anOldGenerationThatHasGrownByHalfIsCollected() {
         var heap = new Heap(60 * MB, 91 * MB);
 
-        collector.look(heap);
+        collector.check(heap);
 
         assertThat(heap.collections).containsExactly("small");
     }
@@ -36,7 +36,7 @@ class HeapSizeControllerTest {
     void smallerGrowthIsNotCollected() {
         var heap = new Heap(60 * MB, 89 * MB);
 
-        collector.look(heap);
+        collector.check(heap);
 
         assertThat(heap.collections).isEmpty();
     }
@@ -45,7 +45,7 @@ class HeapSizeControllerTest {
     void aSmallHeapIsNotCollectedForAFewMegabytes() {
         var heap = new Heap(5 * MB, 28 * MB);
 
-        collector.look(heap);
+        collector.check(heap);
 
         assertThat(heap.collections).isEmpty();
     }
@@ -54,7 +54,7 @@ class HeapSizeControllerTest {
     void startupGarbageIsCollected() {
         var heap = new Heap(0, 90 * MB);
 
-        collector.look(heap);
+        collector.check(heap);
 
         assertThat(heap.collections).containsExactly("small");
     }
@@ -63,7 +63,7 @@ class HeapSizeControllerTest {
     void youngGenerationIsLargeUnderLoad() {
         var heap = new Heap(60 * MB, 60 * MB);
 
-        lookAfter(heap, 0, 50, 50, 0, 50);
+        checkAfter(heap, 0, 50, 50, 0, 50);
 
         assertThat(heap.collections).containsExactly("large");
     }
@@ -72,9 +72,9 @@ class HeapSizeControllerTest {
     void fullCollectionUnderLoadKeepsTheYoungGenerationLarge() {
         var heap = new Heap(60 * MB, 60 * MB);
 
-        lookAfter(heap, 50);
+        checkAfter(heap, 50);
         heap.used = 91 * MB;
-        lookAfter(heap, 50);
+        checkAfter(heap, 50);
 
         assertThat(heap.collections).containsExactly("large", "large");
     }
@@ -83,9 +83,9 @@ class HeapSizeControllerTest {
     void youngGenerationShrinksAfterAnIdleMinute() {
         var heap = new Heap(60 * MB, 60 * MB);
 
-        lookAfter(heap, 50, 1, 1, 1, 1, 1);
+        checkAfter(heap, 50, 1, 1, 1, 1, 1);
         assertThat(heap.collections).containsExactly("large");
-        lookAfter(heap, 1, 1);
+        checkAfter(heap, 1, 1);
 
         assertThat(heap.collections).containsExactly("large", "small");
     }
@@ -94,9 +94,9 @@ class HeapSizeControllerTest {
     void idleCallbackRunsOnce() {
         var heap = new Heap(60 * MB, 60 * MB);
 
-        lookAfter(heap, 50, 1, 1, 1, 1, 1);
+        checkAfter(heap, 50, 1, 1, 1, 1, 1);
         assertThat(calms).isZero();
-        lookAfter(heap, 1, 1, 1, 1, 1, 1, 1, 1);
+        checkAfter(heap, 1, 1, 1, 1, 1, 1, 1, 1);
 
         assertThat(calms).isOne();
     }
@@ -106,16 +106,16 @@ class HeapSizeControllerTest {
         var heap = new Heap(60 * MB, 60 * MB);
 
         // the large young generation is collected half as often
-        lookAfter(heap, 10, 5, 5, 5, 5, 5, 5, 5);
+        checkAfter(heap, 10, 5, 5, 5, 5, 5, 5, 5);
 
         assertThat(heap.collections).containsExactly("large");
     }
 
     /** Runs one check after each of the given numbers of young collections. */
-    private void lookAfter(Heap heap, int... youngCollections) {
+    private void checkAfter(Heap heap, int... youngCollections) {
         for (int further : youngCollections) {
             heap.youngCollections += further;
-            collector.look(heap);
+            collector.check(heap);
         }
     }
 

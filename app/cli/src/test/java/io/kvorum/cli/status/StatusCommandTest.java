@@ -42,6 +42,7 @@ final class StatusCommandTest {
                         Snapshots:     local 3 hours ago, S3 none
                         Restore test:  passed 1 minute ago (nightly)
                         Next expiry:   certificate client.crt on a, in 200 days
+                        Retrying:      snapshots on a
 
                         SERVER  ADDRESS   ROLE      STATE        LAG  VERSION
                         a       10.0.0.1  leader    reachable    0    v2
@@ -98,8 +99,15 @@ final class StatusCommandTest {
                 List.of("First line\nsecond line."),
                 new Quorum(true, "a", 3, 2, 0),
                 List.of(
-                        new Server("a", "10.0.0.1", "leader", true, "v2", 0L),
-                        new Server("b", "10.0.0.2", "follower", false, null, null)),
+                        new Server(
+                                "a",
+                                "10.0.0.1",
+                                "leader",
+                                true,
+                                "v2",
+                                0L,
+                                List.of(new ClusterStatus.Task("snapshots", "retrying", "disk full"))),
+                        new Server("b", "10.0.0.2", "follower", false, null, null, null)),
                 List.of(new Node("a", true, "etcd", "v2"), new Node("b", false, "etcd", "v1")),
                 datastore,
                 new Snapshots(

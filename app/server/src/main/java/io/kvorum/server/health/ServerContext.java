@@ -3,6 +3,7 @@ package io.kvorum.server.health;
 import io.kvorum.apiserver.ApiServer;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.store.ServerStore;
@@ -20,4 +21,5 @@ public record ServerContext(
         EventRecorder events,
         ServerComponent snapshots,
         PrometheusRegistry metrics,
+        TaskRegistry tasks,
         InstantSource clock) {}

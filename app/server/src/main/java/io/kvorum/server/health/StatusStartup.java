@@ -33,6 +33,7 @@ final class StatusStartup {
                 () -> context.snapshots() instanceof Snapshots snapshots
                         ? Optional.of(snapshots.health())
                         : Optional.empty(),
+                context.tasks(),
                 context.clock());
     }
 

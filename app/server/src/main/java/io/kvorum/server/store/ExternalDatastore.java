@@ -267,7 +267,7 @@ public final class ExternalDatastore implements ServerStore {
     }
 
     @Override
-    public boolean isToChange() {
+    public boolean isMigrationPending() {
         return !datastore.isShared() && changeOver.isOrdered();
     }
 

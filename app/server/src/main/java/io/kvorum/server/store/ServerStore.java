@@ -37,7 +37,7 @@ public interface ServerStore {
     }
 
     /** Returns true if the server must restart to migrate to another kind of datastore. */
-    default boolean isToChange() {
+    default boolean isMigrationPending() {
         return false;
     }
 

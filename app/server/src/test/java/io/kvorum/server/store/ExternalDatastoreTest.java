@@ -167,10 +167,10 @@ class ExternalDatastoreTest {
         try (var _ = new ServerSocket(2380, 1, InetAddress.getByName("127.0.0.61"))) {
             assertThat(datastore.letOthersJoin())
                     .contains("cannot migrate from SQLite to embedded etcd: port 2380 on 127.0.0.61 is in use");
-            assertThat(datastore.isToChange()).isFalse();
+            assertThat(datastore.isMigrationPending()).isFalse();
         }
         assertThat(datastore.letOthersJoin()).contains("is migrating from SQLite to embedded etcd");
-        assertThat(datastore.isToChange()).isTrue();
+        assertThat(datastore.isMigrationPending()).isTrue();
     }
 
     private ExternalDatastore sqlite(String... flags) {

@@ -1,5 +1,6 @@
 package io.kvorum.status.web;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -48,7 +49,7 @@ final class SharedResult {
         if (runner == null && now - dueNanos >= 0) {
             startedNanos = now;
             finished = new CountDownLatch(1);
-            runner = Thread.ofVirtual().name("status-page-query").start(this::run);
+            runner = Threads.start("status-page-query", this::run);
         } else if (runner != null && now - startedNanos > TIMEOUT.toNanos()) {
             runner.interrupt();
         }
@@ -77,10 +78,16 @@ final class SharedResult {
         try {
             outcome = query.run();
         } catch (IOException | RuntimeException e) {
-            LOG.atWarn().addKeyValue("reason", e.toString()).log("failed to collect data for the status page");
+            (hasFailed() ? LOG.atDebug() : LOG.atWarn())
+                    .addKeyValue("reason", e.toString())
+                    .log("failed to collect data for the status page");
         } finally {
             finish(outcome);
         }
+    }
+
+    private synchronized boolean hasFailed() {
+        return result.has("error");
     }
 
     private synchronized void finish(JsonNode outcome) {

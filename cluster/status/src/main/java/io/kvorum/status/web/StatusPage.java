@@ -3,6 +3,7 @@ package io.kvorum.status.web;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.LocalCall;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.web.Grants.Issued;
 import io.kvorum.supervisor.RequestRejected;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The routes of the status page, and the thread that samples its charts. Thread-safe. */
+/** The routes of the status page, and the task that samples its charts. Thread-safe. */
 public final class StatusPage implements ServerComponent {
     /** The page's path, and the non-resource URL that a viewer must be allowed to get. */
     public static final String PATH = "/v1-k3s/status-page";
@@ -45,8 +46,10 @@ public final class StatusPage implements ServerComponent {
     private final Sources sources;
     private final InstantSource clock;
     private final History history = new History();
-    private final Thread sampling =
-            Thread.ofVirtual().name("status-page-sampler").unstarted(this::sampleUntilClosed);
+    private final BackgroundTask sampling = BackgroundTask.named("status-page-sampler")
+            .after(History.INTERVAL)
+            .every(History.INTERVAL)
+            .build(this::sample);
     private volatile @Nullable Handlers handlers;
 
     /** @param server this server's own URL; a link works only on the server that issued it */
@@ -77,7 +80,7 @@ public final class StatusPage implements ServerComponent {
 
     @Override
     public void close() {
-        sampling.interrupt();
+        sampling.close();
         Handlers active = handlers;
         if (active != null) {
             active.data().cancel();
@@ -143,28 +146,12 @@ public final class StatusPage implements ServerComponent {
         return active;
     }
 
-    /** Takes samples until the page is closed. Sleeps before the first sample, so that sampling does not slow down the server's startup. */
-    private void sampleUntilClosed() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                Thread.sleep(History.INTERVAL);
-                sample();
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void sample() {
         Handlers active = handlers;
         if (active != null) {
             active.sessions().removeExpired();
         }
-        try {
-            history.add(sources.sampler().sample());
-        } catch (RuntimeException e) {
-            LOG.atDebug().setCause(e).log("failed to take a sample for the status page");
-        }
+        history.add(sources.sampler().sample());
     }
 
     private static ObjectNode expiring(Instant expires) {

@@ -116,9 +116,14 @@ function certificateTile(certificate) {
   return tile('Certificate expiry', left > 0 ? `in ${duration(left)}` : state('bad', 'Expired'), certificate.name);
 }
 
+function retrying(server) {
+  const count = (server.tasks ?? []).filter(task => task.state === 'retrying').length;
+  return count > 0 && html('small', count === 1 ? '1 task retrying' : `${count} tasks retrying`);
+}
+
 const serverRow = server => [
   [html('b', server.name), html('small', server.address)],
-  [server.reachable ? state('good', 'Reachable') : state('bad', 'Unreachable'), html('small', server.role)],
+  [server.reachable ? state('good', 'Reachable') : state('bad', 'Unreachable'), html('small', server.role), retrying(server)],
   [server.version ?? '–', server.lagEntries != null && html('small', `lag ${server.lagEntries.toLocaleString('en')}`)],
 ];
 

@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.task.Threads;
 import io.kvorum.status.doctor.facts.Fact;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -25,7 +26,7 @@ final class Probe<T> {
 
     static <T> Probe<T> start(Duration limit, Callable<T> measurement) {
         var probe = new Probe<>(limit, measurement);
-        Thread.ofVirtual().name("doctor-probe").start(probe.task);
+        Threads.start("doctor-probe", probe.task);
         return probe;
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.status;
 
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -14,20 +15,20 @@ import org.slf4j.LoggerFactory;
  * A call that runs on its own virtual thread, so that the caller can stop waiting for it. The call is not interrupted, because that would
  * close shared database connections; it must have its own timeout. Thread-safe.
  */
-final class BackgroundTask<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
+final class AsyncCall<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(AsyncCall.class);
 
     private final FutureTask<T> task;
     private final long startNanos = System.nanoTime();
 
-    private BackgroundTask(FutureTask<T> task) {
+    private AsyncCall(FutureTask<T> task) {
         this.task = task;
     }
 
-    static <T> BackgroundTask<T> start(Callable<T> call) {
+    static <T> AsyncCall<T> start(Callable<T> call) {
         var task = new FutureTask<>(call);
-        Thread.ofVirtual().name("cluster-status").start(task);
-        return new BackgroundTask<>(task);
+        Threads.start("cluster-status", task);
+        return new AsyncCall<>(task);
     }
 
     /** Returns the result; empty if the call failed, or is still running this long after its start. */
