@@ -16,6 +16,12 @@ public final class Checks {
         var network = new NetworkChecks(local.name(), facts.peers(), missingPeers(facts));
         List<CheckResult> results = new ArrayList<>(List.of(
                 ServiceCheck.judge(local.name(), local.service(), facts.localApi(), facts.status()),
+                local.server() == null
+                        ? TaskCheck.ofAgent(
+                                local.name(),
+                                facts.agentTasks(),
+                                local.service().name())
+                        : TaskCheck.ofServers(facts.status(), local.service().name()),
                 HostChecks.fsync(facts.hosts()),
                 HostChecks.disk(facts.hosts(), facts.nodes()),
                 HostChecks.memory(facts.hosts(), facts.nodes()),

@@ -12,6 +12,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param localApi the response of this host's server to a request for its clock; null on an agent
  * @param status the response of {@code /v1-k3s/status}
+ * @param agentTasks the broken background tasks of this host's agent; a server's are in {@code status}
  * @param nodeList the NodeList that {@code nodes} was read from
  * @param unprobedNodes the number of agents beyond the limit of one run
  */
@@ -19,6 +20,7 @@ public record Facts(
         LocalNode local,
         @Nullable Fact<Peer.ClockOffset> localApi,
         Fact<JsonNode> status,
+        Fact<List<String>> agentTasks,
         Fact<JsonNode> nodeList,
         Fact<List<NodeFacts>> nodes,
         Fact<List<ServerReport.Member>> members,

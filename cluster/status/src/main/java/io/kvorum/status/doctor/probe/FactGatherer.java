@@ -103,6 +103,9 @@ public final class FactGatherer implements AutoCloseable {
                 server == null
                         ? Fact.unknown(SERVERS_ONLY)
                         : Probe.firstKnown(statuses).map(Answer::value),
+                server == null
+                        ? Probe.start(LIMIT, KubeletHealthProbe::brokenTasks).await()
+                        : Fact.unknown("available only on an agent"),
                 nodeList.map(Answer::value),
                 nodes,
                 topology.members(),

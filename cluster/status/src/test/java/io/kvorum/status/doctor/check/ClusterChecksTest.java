@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 class ClusterChecksTest {
     private static final Fact<List<NodeFacts>> NODE_A =
@@ -27,6 +28,34 @@ class ClusterChecksTest {
                         .findings())
                 .extracting(Finding::problem)
                 .containsExactly("the certificate of b lacks lb.example");
+    }
+
+    @Test
+    void brokenTasksOfServersAreFindingsAndUnknownTasksAreSkipped() {
+        CheckResult result = TaskCheck.ofServers(Fact.of(JsonMapper.shared().readTree("""
+                {"servers": [
+                  {"name": "a", "reachable": true, "tasks": [{"name": "x", "state": "retrying", "message": "x: retrying"}]},
+                  {"name": "b", "reachable": true, "tasks": [{"name": "y", "state": "hung", "message": "y: hung"}]},
+                  {"name": "c", "reachable": true},
+                  {"name": "d", "reachable": false, "tasks": null}]}""")), "k3s");
+
+        assertThat(result.findings())
+                .extracting(Finding::problem)
+                .containsExactly("a background task on b is broken: y: hung");
+        assertThat(result.skipped())
+                .containsExactly("c: it runs a release that does not report its tasks", "d: it is unreachable");
+    }
+
+    @Test
+    void brokenTaskOfAnAgentIsFixedByRestartingItsService() {
+        assertThat(TaskCheck.ofAgent("a", Fact.of(List.of("y: hung")), "k3s-agent")
+                        .findings())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.command()).endsWith("systemctl restart k3s-agent"));
+        assertThat(TaskCheck.ofAgent("a", Fact.of(List.of()), "k3s-agent").status())
+                .isEqualTo(Status.PASSED);
+        assertThat(TaskCheck.ofAgent("a", Fact.unknown("refused"), "k3s-agent").status())
+                .isEqualTo(Status.SKIPPED);
     }
 
     @Test
