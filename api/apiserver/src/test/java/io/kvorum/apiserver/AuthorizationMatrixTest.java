@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -37,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Compares routing and authorization with decisions recorded from Kubernetes. To record them again, run this test with
  * {@code -Dupstream.kubeconfig=FILE}, the administrator's kubeconfig of a disposable cluster.
  */
+@Tag("slow")
 class AuthorizationMatrixTest {
     private static final Path RECORDED = Path.of("src/test/resources/authorization-matrix.txt");
     private static final Path DIFFERENCES = Path.of("src/test/resources/authorization-differences.txt");

@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests within the size limit that would expand to more than the heap, and writes near the heap limit. */
+@Tag("slow")
 class ExpansionBudgetsTest implements Heap {
     private static final String MAPS = "/api/v1/namespaces/web/configmaps";
     private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";

@@ -12,9 +12,11 @@ import java.time.InstantSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one cluster's embedded etcd as the external etcd of another. */
+@Tag("slow")
 class AsExternalEtcdTest {
     /** The maximum number of operations in a transaction. */
     private static final int MAX_OPERATIONS = 128;

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs the same etcdctl session against three etcd members and three Kvorum members. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ClusterTranscriptTest {
     private static final int MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs the same etcdctl session against etcd and Kvorum, and compares the output. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class GoldenTranscriptTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");

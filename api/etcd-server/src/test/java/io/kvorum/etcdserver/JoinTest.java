@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests adding and removing members on the real Raft log, without the etcd API. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class JoinTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LARGE = 1 << 20;

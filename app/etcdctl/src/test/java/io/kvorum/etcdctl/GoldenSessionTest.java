@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs the same sessions with upstream etcdctl and with ours, each against separate real etcd servers. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class GoldenSessionTest {
     @TempDir
     private Path directory;

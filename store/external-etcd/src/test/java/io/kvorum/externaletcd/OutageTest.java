@@ -23,12 +23,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the outage and recovery of the etcd cluster or some of its members. */
 @Timeout(180)
+@Tag("slow")
 class OutageTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that snapshots move between a real etcd and Kvorum unchanged, in both directions. */
+@Tag("slow")
 class EtcdCompatibilityTest {
     private static final int LARGE = 1536 * 1024 - 256;
 

@@ -27,10 +27,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a K3s database can be opened and stays usable by K3s. */
+@Tag("slow")
 class K3sDatabaseTest implements StoreCalls {
     @TempDir
     Path directory;

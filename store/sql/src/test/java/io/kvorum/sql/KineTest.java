@@ -16,11 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that Kvorum and kine can each take over the other's database. */
 @Timeout(180)
+@Tag("slow")
 class KineTest {
     private Optional<Kine> installed = Optional.empty();
     private Kine kine;

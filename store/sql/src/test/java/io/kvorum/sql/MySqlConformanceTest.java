@@ -1,5 +1,8 @@
 package io.kvorum.sql;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
 class MySqlConformanceTest extends ServerConformance {
     @Override
     MySqlServer startServer() {

@@ -18,10 +18,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests several servers on one MariaDB, and a database created by an earlier K3s release. */
+@Tag("slow")
 class MySqlServersTest extends SharedDatabase {
     @Override
     MySqlServer startServer() {

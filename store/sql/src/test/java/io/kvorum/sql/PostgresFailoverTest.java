@@ -20,11 +20,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests an endpoint that lists a primary and a streaming replica. */
 @Timeout(180)
+@Tag("slow")
 class PostgresFailoverTest {
     private PostgresServer primary;
     private PostgresServer replica;

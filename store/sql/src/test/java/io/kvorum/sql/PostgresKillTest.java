@@ -14,8 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** Tests that a server killed during a transaction does not block the others. */
+@Tag("slow")
 class PostgresKillTest extends KillConformance {
     private @Nullable PostgresServer server;
 

@@ -16,10 +16,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests several servers on one PostgreSQL, and a database created by an earlier K3s release. */
+@Tag("slow")
 class PostgresServersTest extends SharedDatabase {
     private static final String TABLE_OF_EARLIER_K3S =
             "CREATE TABLE kine (id SERIAL PRIMARY KEY, name VARCHAR(630), created INTEGER, deleted INTEGER,"

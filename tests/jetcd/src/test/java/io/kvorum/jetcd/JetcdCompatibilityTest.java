@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the whole API through jetcd against etcd and Kvorum, and expects the same results. */
+@Tag("slow")
 class JetcdCompatibilityTest {
     @TempDir
     private Path directory;

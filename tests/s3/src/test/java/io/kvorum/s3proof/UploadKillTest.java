@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Kills an uploading process. The bucket must contain the old or the new snapshot, and the next upload must clean up. */
+@Tag("slow")
 class UploadKillTest {
     private static final String NAME = "on-demand-h1-1770000000";
     private static final String OF_ANOTHER_NODE = "on-demand-h2-1770000000";

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /** Runs many seeds. {@code -Dsimulation.seed=N} runs only that seed; {@code -Dsimulation.seeds=N} runs N of the fixed seeds. */
+@Tag("slow")
 class SimulationTest {
     private static final int FIXED_SEEDS = 50;
     private static final int FRESH_SEEDS = 3;

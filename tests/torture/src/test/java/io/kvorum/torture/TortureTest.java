@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs real processes. {@code -Dtorture.seed=N} repeats a fault schedule. */
+@Tag("slow")
 class TortureTest {
     private static final Duration LENGTH = Duration.ofSeconds(40);
 

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests everything except the adapter and its driver, with a loop device under a udev name. Needs root. */
+@Tag("slow")
 class LoopDeviceDiskTest {
     private static final long DISK_BYTES = 64L << 20;
     private static final long LEAST_XFS_BYTES = 300L << 20;

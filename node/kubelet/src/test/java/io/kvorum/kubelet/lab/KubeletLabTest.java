@@ -42,10 +42,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the kubelet with a real containerd on a lab host and a fake API server in this process. */
+@Tag("slow")
 class KubeletLabTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int API_PORT = 18080;

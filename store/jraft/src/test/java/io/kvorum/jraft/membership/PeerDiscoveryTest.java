@@ -20,10 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that change their address, are removed, or belong to another cluster. */
+@Tag("slow")
 class PeerDiscoveryTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
