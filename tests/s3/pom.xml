@@ -48,4 +48,9 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <properties>
+    <!-- Use C2 too, because these tests compute checksums of large uploads. -->
+    <test.compilers/>
+  </properties>
 </project>

@@ -55,7 +55,6 @@ final class S3Server implements AutoCloseable {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin/java").toString(),
                         "-Xmx256m",
-                        "-XX:TieredStopAtLevel=1",
                         "-DLOG_LEVEL=info",
                         "-cp",
                         System.getProperty("java.class.path"),
