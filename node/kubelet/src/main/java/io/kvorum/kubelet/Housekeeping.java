@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.containerd.ImageLists;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
@@ -15,35 +16,40 @@ import io.kvorum.kubelet.image.ImageGarbageCollector;
 import io.kvorum.kubelet.image.RuntimeImages;
 import io.kvorum.kubelet.manifest.StaticPods;
 import io.kvorum.kubelet.meter.Counters;
+import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.server.LogRotation;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.CommandFailed;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs the kubelet's periodic tasks: image import and garbage collection, log rotation and eviction. Its threads run from {@link #start}
+ * Runs the kubelet's periodic tasks: image pulls and garbage collection, log rotation and eviction. They run from {@link #start}
  * to {@link #close}.
  */
 final class Housekeeping implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
-    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
     /** The same interval as in upstream's kubelet. */
-    private static final Duration VOLUME_LOOK = Duration.ofMinutes(1);
+    private static final Duration VOLUME_CHECK_INTERVAL = Duration.ofMinutes(1);
+
+    /** Allows for deleting many images from an SD card. */
+    private static final Duration DEADLINE = Duration.ofMinutes(30);
+    /** Allows for a long list of images on a slow link. Each pull has its own deadline. */
+    private static final Duration IMAGE_LIST_DEADLINE = Duration.ofHours(12);
 
     private final KubeletConfig config;
     private final NodeRuntime runtime;
     private final PressureGauge pressure;
     private final CsiVolumeStatistics statistics;
     private final InstantSource clock;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final List<BackgroundTask> tasks = new CopyOnWriteArrayList<>();
 
     Housekeeping(
             KubeletConfig config,
@@ -71,12 +77,11 @@ final class Housekeeping implements AutoCloseable {
                 new RuntimeImages(runtime.cri(), config.paths().containerdRoot(), () -> kept(lists), pods);
         ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
         NodePressureEviction relief = relief(pods, evictor, recorder, cleaner, evictions);
-        repeat("volume-conditions", VOLUME_LOOK, () -> tellTroubles(pods.get(), recorder));
-        repeat("image-archives", LOOK, () -> runtime.archives().importNew());
-        repeat("log-rotation", LOOK, rotation::rotate);
+        repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
+        repeat("log-rotation", INTERVAL, DEADLINE, rotation::rotate);
         // On a separate thread, because a registry may be slow.
-        repeat("image-lists", LOOK, lists::pullNew);
-        repeat("node-relief", LOOK, () -> {
+        repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
+        repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
             relief.step(clock.instant());
             cleaner.step();
         });
@@ -125,27 +130,18 @@ final class Housekeeping implements AutoCloseable {
         return kept;
     }
 
-    private void repeat(String name, Duration pause, Runnable act) {
-        Thread.ofVirtual().name(name).start(() -> {
-            try {
-                do {
-                    try {
-                        act.run();
-                    } catch (RuntimeException failure) {
-                        LOG.atWarn()
-                                .addKeyValue("task", name)
-                                .addKeyValue("why", failure.getMessage())
-                                .log("a kubelet housekeeping task failed, retrying");
-                    }
-                } while (!closing.await(pause.toMillis(), TimeUnit.MILLISECONDS));
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    private void repeat(String name, Duration interval, Duration deadline, BackgroundTask.Step step) {
+        tasks.add(BackgroundTask.named(name)
+                .every(interval)
+                .deadline(deadline)
+                .expecting(CriException.class, CommandFailed.class, PluginFailed.class, UncheckedIOException.class)
+                .backoff(INTERVAL, interval)
+                .uninterruptible()
+                .start(step));
     }
 
     @Override
     public void close() {
-        closing.countDown();
+        tasks.forEach(BackgroundTask::cancel);
     }
 }

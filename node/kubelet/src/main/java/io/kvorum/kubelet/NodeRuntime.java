@@ -27,6 +27,8 @@ import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.meter.RuntimeCallMeters;
 import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.io.IOException;
@@ -37,7 +39,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
     private static final int STREAM_PORT = 10010;
-    private static final Duration SYNC_LOOK = Duration.ofSeconds(10);
+    private static final Duration IMAGE_CHECK_INTERVAL = Duration.ofSeconds(10);
     /** Long enough for a large image on a slow SD card. */
     private static final Duration SYNC_DEADLINE = Duration.ofMinutes(5);
 
@@ -64,8 +65,12 @@ public final class NodeRuntime implements AutoCloseable {
     private final ImageRepair imageRepair;
     private final CountDownLatch up = new CountDownLatch(1);
     private final CountDownLatch imported = new CountDownLatch(1);
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private volatile Optional<ContainerdUnavailable> failure = Optional.empty();
+    private final BackgroundTask importTask = imageTask("image-import").build(this::importImages);
+    /** Starts after a delay, because startup needs the disk bandwidth. */
+    private final BackgroundTask syncTask;
+
+    private volatile Optional<RuntimeException> failure = Optional.empty();
+    private boolean areArchivesProvided;
 
     /**
      * The settings of the container runtime.
@@ -106,6 +111,17 @@ public final class NodeRuntime implements AutoCloseable {
         Command sync = Command.of(SYNC_DEADLINE, "sync", "-f", root.toString());
         this.imageSync = new ImageSync(root.resolve("images-on-disk"), this::imageIds, sync::runOrThrow);
         this.imageRepair = new ImageRepair(settings, cri);
+        this.syncTask = imageTask("image-sync").after(IMAGE_CHECK_INTERVAL).build(imageSync::step);
+    }
+
+    /** An interrupt would make an import look like a damaged archive. */
+    private static BackgroundTask.Builder imageTask(String name) {
+        return BackgroundTask.named(name)
+                .every(IMAGE_CHECK_INTERVAL)
+                .deadline(Duration.ofHours(2))
+                .expecting(CriException.class, CommandFailed.class, UncheckedIOException.class)
+                .backoff(IMAGE_CHECK_INTERVAL, IMAGE_CHECK_INTERVAL)
+                .uninterruptible();
     }
 
     private static HostFeatures hostFeatures(Plan plan) {
@@ -126,7 +142,7 @@ public final class NodeRuntime implements AutoCloseable {
      */
     public static NodeRuntime start(Plan plan) {
         var runtime = new NodeRuntime(plan);
-        Thread.ofVirtual().name("node-runtime").start(runtime::run);
+        Threads.start("containerd-start", runtime::startContainerd);
         return runtime;
     }
 
@@ -146,31 +162,46 @@ public final class NodeRuntime implements AutoCloseable {
                 plan.bringArchives()));
     }
 
-    private void run() {
+    /** Any failure is thrown by {@link #awaitUp}, and ends the process. */
+    private void startContainerd() {
         try {
             if (!containerd.hasData()) {
                 imageSync.begin();
             }
             prepareSystemd();
             containerd.start();
-        } catch (ContainerdUnavailable e) {
-            failure = Optional.of(e);
+            importTask.start();
+        } catch (RuntimeException | Error e) { // the top of the thread
+            failure = Optional.of(
+                    e instanceof ContainerdUnavailable unavailable
+                            ? unavailable
+                            : new IllegalStateException("failed to start containerd", e));
+            imported.countDown();
         } finally {
             up.countDown();
         }
+    }
+
+    /** Pods wait only for the first attempt, because they must also run on a node whose disk is too full for an import. */
+    private void importImages() {
+        boolean isFirst = imported.getCount() > 0;
         try {
-            if (failure.isEmpty()) {
-                if (containerd.isFirstSinceBoot()) {
-                    repairImages();
+            if (isFirst && containerd.isFirstSinceBoot()) {
+                repairImages();
+            }
+            try {
+                if (!areArchivesProvided) {
+                    plan.bringArchives().run();
+                    areArchivesProvided = true;
                 }
-                plan.bringArchives().run();
+            } finally {
                 archives.importNew();
             }
         } finally {
-            imported.countDown();
-        }
-        if (failure.isEmpty()) {
-            keepImagesOnDisk();
+            if (isFirst) {
+                imported.countDown();
+                syncTask.start();
+            }
         }
     }
 
@@ -181,25 +212,6 @@ public final class NodeRuntime implements AutoCloseable {
             }
         } catch (IOException | UncheckedIOException | CommandFailed e) {
             LOG.atWarn().setCause(e).log("failed to configure systemd; at shutdown, pods will stop in any order");
-        }
-    }
-
-    /** Syncs the images to disk after a delay, because startup needs the disk bandwidth. */
-    private void keepImagesOnDisk() {
-        try {
-            while (!closing.await(SYNC_LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-                try {
-                    imageSync.step();
-                } catch (CriException | CommandFailed | UncheckedIOException notNow) {
-                    if (closing.getCount() > 0) {
-                        LOG.atWarn()
-                                .addKeyValue("why", notNow.getMessage())
-                                .log("failed to sync new images to disk, retrying");
-                    }
-                }
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -293,12 +305,14 @@ public final class NodeRuntime implements AutoCloseable {
     /** Stops containerd; containers keep running. */
     @Override
     public void close() {
-        closing.countDown();
+        importTask.cancel();
+        syncTask.cancel();
         try {
             up.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        imported.countDown();
         cri.close();
         containerd.close();
     }

@@ -16,6 +16,7 @@ import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -51,6 +52,7 @@ public final class KubeletStartup {
      * @throws OperatorError if the runtime is not available on this host
      */
     public static NodeRuntime startRuntime(Path dataDir, NodeSettings node, PodNetwork network) {
+        var _ = TaskRegistry.install(); // A task finds the registry only when it starts.
         NodePaths paths = NodePaths.under(dataDir);
         NodePrograms programs = programs(node.prefersBundledPrograms());
         new Prerequisites(Path.of("/"), programs).logProblems();
@@ -142,14 +144,22 @@ public final class KubeletStartup {
     /** @throws OperatorError if this host does not meet a node's requirements */
     public static Kubelet start(NodeSetup setup, Clients clients, NodeRuntime runtime, InstantSource clock)
             throws InterruptedException {
-        var agent = new Kubelet(
-                agentConfig(setup, NodePaths.under(setup.dataDir())), clients.node(), clients.proxy(), runtime, clock);
+        var kubelet = new Kubelet(
+                agentConfig(setup, NodePaths.under(setup.dataDir())),
+                clients.node(),
+                clients.proxy(),
+                runtime,
+                TaskRegistry.install(),
+                clock);
         try {
-            agent.start();
-            return agent;
+            kubelet.start();
+            return kubelet;
         } catch (ContainerdUnavailable e) {
-            agent.close();
+            kubelet.close();
             throw unavailable(e);
+        } catch (RuntimeException | InterruptedException e) {
+            kubelet.close();
+            throw e;
         }
     }
 

@@ -3,23 +3,19 @@ package io.kvorum.kubelet.cgroup;
 import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.linux.CgroupValues;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.CommandFailed;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the cgroups above the pods: {@code kubepods} has the node's allocatable resources, {@code burstable} the CPU weight of
  * its pods' requests, and {@code besteffort} the lowest weight. Thread-safe.
  */
 public final class QosCgroups implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(QosCgroups.class);
     /** The resync interval, because the capacity changes when huge pages are allocated or CPUs go offline. */
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
@@ -27,11 +23,14 @@ public final class QosCgroups implements AutoCloseable {
     private final ReservedResources reserved;
     private final Supplier<NodeCapacity> capacity;
     private final Map<String, Long> burstableCpuMilliByPod = new ConcurrentHashMap<>();
-    /** Holds one entry, so that a burst of changes causes one update. */
-    private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
+    private final BackgroundTask task = BackgroundTask.named("qos-cgroups")
+            .every(RESYNC)
+            .expecting(CommandFailed.class, UncheckedIOException.class)
+            .backoff(Duration.ofSeconds(1), RESYNC)
+            .uninterruptible()
+            .build(this::update);
 
     private volatile boolean areCreated;
-    private volatile boolean isClosed;
 
     /** @param reserved what pods cannot use */
     public QosCgroups(CgroupManager cgroups, ReservedResources reserved, Supplier<NodeCapacity> capacity) {
@@ -41,7 +40,7 @@ public final class QosCgroups implements AutoCloseable {
     }
 
     public void start() {
-        Thread.ofVirtual().name("qos-cgroups").start(this::keepUpdated);
+        task.start();
     }
 
     /** Sets the CPU request that a Burstable pod adds to its class; zero once it has terminated. */
@@ -49,7 +48,7 @@ public final class QosCgroups implements AutoCloseable {
         Long before =
                 cpuMilli == 0 ? burstableCpuMilliByPod.remove(podUid) : burstableCpuMilliByPod.put(podUid, cpuMilli);
         if (cpuMilli != (before == null ? 0 : before)) {
-            changed.offer(true);
+            task.wake();
         }
     }
 
@@ -57,23 +56,6 @@ public final class QosCgroups implements AutoCloseable {
     void ensureCreated() {
         if (!areCreated) {
             update();
-        }
-    }
-
-    private void keepUpdated() {
-        try {
-            while (!isClosed) {
-                try {
-                    update();
-                } catch (CommandFailed failure) {
-                    LOG.atWarn()
-                            .addKeyValue("why", failure.getMessage())
-                            .log("failed to update the QoS cgroups, will retry");
-                }
-                var _ = changed.poll(RESYNC.toSeconds(), TimeUnit.SECONDS);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -102,7 +84,6 @@ public final class QosCgroups implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
-        changed.offer(true);
+        task.cancel();
     }
 }

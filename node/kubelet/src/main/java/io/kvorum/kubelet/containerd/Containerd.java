@@ -2,6 +2,7 @@ package io.kvorum.kubelet.containerd;
 
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
+import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -31,16 +32,29 @@ public final class Containerd implements AutoCloseable {
     private static final Duration START_DEADLINE = Duration.ofSeconds(60);
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
     private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
+    private static final Duration LOG_CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final long LARGEST_LOG_BYTES = 20L << 20;
     private static final Path CNI_RECORDS = Path.of("/var/lib/cni");
 
     private final ContainerdSettings settings;
     private final NodePrograms programs;
     private final Path pidFile;
+    private final BackgroundTask supervisor = BackgroundTask.named("containerd-supervisor")
+            .every(Duration.ofSeconds(1))
+            .expecting(ContainerdUnavailable.class)
+            .backoff(Duration.ofSeconds(2), LONGEST_BACKOFF)
+            .neededForPods()
+            .uninterruptible()
+            .build(this::restartIfExited);
+    private final BackgroundTask logRotation = BackgroundTask.named("containerd-log-rotation")
+            .every(LOG_CHECK_INTERVAL)
+            .expecting(IOException.class)
+            .backoff(LOG_CHECK_INTERVAL, Duration.ofMinutes(1))
+            .uninterruptible()
+            .build(this::rotateLog);
     private volatile Optional<ProcessHandle> process = Optional.empty();
-    private volatile boolean closing;
     private volatile boolean isFirstSinceBoot;
-    private Thread keeper = Thread.currentThread();
+    private boolean isRestarting;
 
     public Containerd(ContainerdSettings settings, NodePrograms programs) {
         this.settings = settings;
@@ -67,7 +81,8 @@ public final class Containerd implements AutoCloseable {
             launch();
             awaitAnswer();
         }
-        keeper = Thread.ofVirtual().name("containerd-keeper").start(this::keepAlive);
+        supervisor.start();
+        logRotation.start();
     }
 
     /**
@@ -246,43 +261,28 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    private void keepAlive() {
-        Duration backoff = Duration.ofSeconds(1);
-        while (!closing) {
-            if (isUp()) {
-                boundLog();
-            } else {
+    private void restartIfExited() {
+        if (!isUp()) {
+            if (!isRestarting) {
                 LOG.atWarn()
                         .addKeyValue("log", settings.paths().containerdLog())
                         .log("containerd exited, restarting it");
-                try {
-                    launch();
-                    awaitAnswer();
-                    backoff = Duration.ofSeconds(1);
-                } catch (ContainerdUnavailable failure) {
-                    LOG.atError().setCause(failure).log("failed to restart containerd");
-                    backoff = backoff.multipliedBy(2).compareTo(LONGEST_BACKOFF) > 0
-                            ? LONGEST_BACKOFF
-                            : backoff.multipliedBy(2);
-                }
             }
-            LockSupport.parkNanos(backoff.toNanos());
+            isRestarting = true;
+            launch();
+            awaitAnswer();
         }
+        isRestarting = false;
     }
 
     /** Limits the size of containerd's log. containerd appends to the log, so the file can be truncated while it is open. */
-    private void boundLog() {
+    private void rotateLog() throws IOException {
         Path log = settings.paths().containerdLog();
-        try {
-            if (Files.exists(log) && Files.size(log) > LARGEST_LOG_BYTES) {
-                Files.copy(
-                        log, log.resolveSibling("containerd.log.1"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-                try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
-                    channel.truncate(0);
-                }
+        if (Files.exists(log) && Files.size(log) > LARGEST_LOG_BYTES) {
+            Files.copy(log, log.resolveSibling("containerd.log.1"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+            try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
+                channel.truncate(0);
             }
-        } catch (IOException failure) {
-            LOG.atWarn().setCause(failure).log("failed to rotate the containerd log");
         }
     }
 
@@ -300,8 +300,8 @@ public final class Containerd implements AutoCloseable {
     /** Stops containerd; shims and containers keep running. */
     @Override
     public void close() {
-        closing = true;
-        LockSupport.unpark(keeper);
+        logRotation.cancel();
+        supervisor.close();
         process.ifPresent(Containerd::terminate);
         process = Optional.empty();
     }

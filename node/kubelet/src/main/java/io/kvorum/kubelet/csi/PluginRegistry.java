@@ -6,6 +6,7 @@ import io.kvorum.kubelet.plugin.PluginHandler;
 import io.kvorum.kubelet.plugin.PluginRejected;
 import io.kvorum.kubelet.plugin.PluginSocket;
 import io.kvorum.kubelet.plugin.WireMessage;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,8 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class PluginRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRegistry.class);
     private static final String REGISTRATION = "pluginregistration.Registration";
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final int DEEPEST = 3;
@@ -66,7 +65,10 @@ public final class PluginRegistry implements AutoCloseable {
     private final Supplier<String> nodeUid;
     private final InstantSource clock;
     private final Map<Path, Plugin> plugins = new TreeMap<>();
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task = BackgroundTask.named("plugin-registry")
+            .every(SCAN_INTERVAL)
+            .uninterruptible()
+            .build(this::look);
     private String toldNode = "";
 
     /** @param nodeUid the UID of the most recently registered Node; empty before registration */
@@ -78,15 +80,7 @@ public final class PluginRegistry implements AutoCloseable {
     }
 
     public void start() {
-        Thread.ofVirtual().name("plugin-registry").start(() -> {
-            try {
-                do {
-                    look();
-                } while (!closing.await(LOOK.toMillis(), TimeUnit.MILLISECONDS));
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        task.start();
     }
 
     /** Reconciles the registered drivers with the existing sockets. */
@@ -158,9 +152,9 @@ public final class PluginRegistry implements AutoCloseable {
             tell(socket, Optional.of(String.valueOf(rejected.getMessage())));
             return new Plugin(plugin.file(), driver, true, 0, Instant.EPOCH);
         } catch (RuntimeException notYet) { // One plugin's failure must not affect the others.
-            LOG.atWarn()
+            (plugin.failures() == 0 ? LOG.atWarn() : LOG.atDebug())
                     .addKeyValue("plugin", path)
-                    .addKeyValue("why", notYet.getMessage())
+                    .addKeyValue("reason", notYet.getMessage())
                     .log("failed to register a plugin, retrying");
             int failures = plugin.failures() + 1;
             return new Plugin(
@@ -223,6 +217,6 @@ public final class PluginRegistry implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

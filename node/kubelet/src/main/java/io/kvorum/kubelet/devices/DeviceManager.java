@@ -12,6 +12,7 @@ import io.kvorum.kubelet.plugin.OnDemandSocket;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.plugin.PluginServer;
 import io.kvorum.kubelet.plugin.WireMessage;
+import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,12 +49,50 @@ public final class DeviceManager implements AutoCloseable {
 
     /** One registration of a plugin, with its devices. */
     private static final class Offer {
+        private final String resource;
+        private final BackgroundTask task;
         private volatile DevicePlugin plugin;
         private volatile SortedMap<String, Boolean> isHealthy;
 
-        Offer(DevicePlugin plugin, SortedMap<String, Boolean> isHealthy) {
+        Offer(String resource, DevicePlugin plugin, SortedMap<String, Boolean> isHealthy) {
             this.plugin = plugin;
             this.isHealthy = isHealthy;
+            this.resource = resource;
+            this.task = BackgroundTask.named("device-plugin")
+                    .subject(resource)
+                    .untilSuccess()
+                    .build(this::follow);
+        }
+
+        /** Follows the plugin's devices until it disconnects. It registers again when it returns. */
+        private void follow() throws InterruptedException {
+            try {
+                plugin = plugin.asked();
+                task.progressed();
+                task.idle(() -> {
+                    plugin.follow(this::update);
+                    return true;
+                });
+            } catch (PluginFailed ended) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                LOG.atInfo()
+                        .addKeyValue("resource", resource)
+                        .addKeyValue("reason", ended.getMessage())
+                        .log("device plugin disconnected");
+            } finally {
+                isHealthy = unusable();
+            }
+        }
+
+        private void update(SortedMap<String, Boolean> devices) {
+            isHealthy = devices;
+            LOG.atInfo()
+                    .addKeyValue("resource", resource)
+                    .addKeyValue("devices", devices.size())
+                    .addKeyValue("healthy", healthy().size())
+                    .log("device plugin reported its devices");
         }
 
         SortedSet<String> healthy() {
@@ -80,7 +119,6 @@ public final class DeviceManager implements AutoCloseable {
     private final Set<String> resources = new ConcurrentSkipListSet<>();
 
     private final DeviceAllocations holdings = new DeviceAllocations();
-    private final Map<String, Thread> followers = new ConcurrentHashMap<>();
     private @Nullable OnDemandSocket listener;
     private @Nullable PluginServer registration;
 
@@ -145,14 +183,12 @@ public final class DeviceManager implements AutoCloseable {
     /** Replaces the watch on the resource's previous plugin, which may be the same process. */
     private synchronized void listenTo(String resource, DevicePlugin plugin) {
         Offer before = offers.get(resource);
-        var offer = new Offer(plugin, before == null ? Collections.emptySortedMap() : before.unusable());
+        var offer = new Offer(resource, plugin, before == null ? Collections.emptySortedMap() : before.unusable());
         offers.put(resource, offer);
-        Thread follower = Thread.ofVirtual().name("device-plugin").unstarted(() -> follow(resource, offer));
-        Thread former = followers.put(resource, follower);
-        if (former != null) {
-            former.interrupt();
+        if (before != null) {
+            before.task.cancel();
         }
-        follower.start();
+        offer.task.start();
     }
 
     private static RuntimeException rejected(String why) {
@@ -166,30 +202,6 @@ public final class DeviceManager implements AutoCloseable {
             all.add(resource);
             AtomicFile.write(resourcesFile(), String.join("\n", all) + "\n", "rw-r--r--");
             resources.add(resource);
-        }
-    }
-
-    private void follow(String resource, Offer offer) {
-        try {
-            offer.plugin = offer.plugin.asked();
-            offer.plugin.follow(devices -> {
-                offer.isHealthy = devices;
-                LOG.atInfo()
-                        .addKeyValue("resource", resource)
-                        .addKeyValue("devices", devices.size())
-                        .addKeyValue("healthy", offer.healthy().size())
-                        .log("device plugin reported its devices");
-            });
-        } catch (PluginFailed ended) {
-            if (!Thread.currentThread().isInterrupted()) {
-                LOG.atInfo()
-                        .addKeyValue("resource", resource)
-                        .addKeyValue("why", ended.getMessage())
-                        .log("device plugin disconnected");
-            }
-        } finally {
-            offer.isHealthy = offer.unusable();
-            followers.remove(resource, Thread.currentThread());
         }
     }
 
@@ -304,7 +316,7 @@ public final class DeviceManager implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        followers.values().forEach(Thread::interrupt);
+        offers.values().forEach(offer -> offer.task.cancel());
         if (listener != null) {
             listener.close();
         }

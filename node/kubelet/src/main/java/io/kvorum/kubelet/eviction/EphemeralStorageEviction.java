@@ -1,25 +1,24 @@
 package io.kvorum.kubelet.eviction;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.meter.Counters;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically evicts the pods that exceed their ephemeral storage limits. Its thread sleeps twenty times as long as a measurement took.
  */
 public final class EphemeralStorageEviction implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(EphemeralStorageEviction.class);
     private static final Duration SHORTEST_REST = Duration.ofSeconds(20);
     private static final int REST_PER_WORK = 20;
     private static final Duration LONGEST_MEASUREMENT = Duration.ofMinutes(1);
@@ -32,7 +31,8 @@ public final class EphemeralStorageEviction implements AutoCloseable {
     private final Supplier<Map<String, Map<String, Long>>> layerBytes;
     private final PodEvictor evictor;
     private final Counters evictions;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
+    private Duration rest = SHORTEST_REST;
 
     /**
      * @param pods this node's pods
@@ -49,6 +49,13 @@ public final class EphemeralStorageEviction implements AutoCloseable {
         this.layerBytes = layerBytes;
         this.evictor = evictor;
         this.evictions = evictions;
+        this.task = BackgroundTask.named("ephemeral-storage-eviction")
+                .after(SHORTEST_REST)
+                .every(() -> rest)
+                .deadline(Duration.ofHours(1))
+                .expecting(CriException.class, CommandFailed.class, UncheckedIOException.class)
+                .backoff(SHORTEST_REST, Duration.ofMinutes(5))
+                .build(this::run);
         List.of(
                         EphemeralStorageLimits.EMPTY_DIR_SIGNAL,
                         EphemeralStorageLimits.CONTAINER_SIGNAL,
@@ -57,24 +64,17 @@ public final class EphemeralStorageEviction implements AutoCloseable {
     }
 
     public void start() {
-        Thread.ofVirtual().name("local-storage").start(this::run);
+        task.start();
     }
 
     private void run() {
-        try {
-            Duration rest = SHORTEST_REST;
-            while (!closing.await(rest.toMillis(), TimeUnit.MILLISECONDS)) {
-                long begun = System.nanoTime();
-                look();
-                Duration enough = Duration.ofNanos(System.nanoTime() - begun).multipliedBy(REST_PER_WORK);
-                rest = enough.compareTo(SHORTEST_REST) > 0 ? enough : SHORTEST_REST;
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        long startNanos = System.nanoTime();
+        enforceLimits();
+        Duration enough = Duration.ofNanos(System.nanoTime() - startNanos).multipliedBy(REST_PER_WORK);
+        rest = enough.compareTo(SHORTEST_REST) > 0 ? enough : SHORTEST_REST;
     }
 
-    private void look() {
+    private void enforceLimits() {
         List<Pod> limited = pods.get().stream()
                 .filter(pod -> pod.getStatus() != null
                         && "Running".equals(pod.getStatus().getPhase()))
@@ -86,14 +86,18 @@ public final class EphemeralStorageEviction implements AutoCloseable {
         if (limited.isEmpty()) {
             return;
         }
-        try {
-            Map<String, Map<String, Long>> layers = layerBytes.get();
-            for (Pod pod : limited) {
+        Map<String, Map<String, Long>> layers = layerBytes.get();
+        RuntimeException lastFailure = null;
+        for (Pod pod : limited) {
+            try {
                 storage.excess(pod, layers.getOrDefault(pod.getMetadata().getUid(), Map.of()))
                         .ifPresent(excess -> evict(pod, excess));
+            } catch (CommandFailed | UncheckedIOException failure) { // The other pods are still measured.
+                lastFailure = failure;
             }
-        } catch (RuntimeException failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to measure the local storage of pods");
+        }
+        if (lastFailure != null) {
+            throw lastFailure;
         }
     }
 
@@ -116,6 +120,6 @@ public final class EphemeralStorageEviction implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

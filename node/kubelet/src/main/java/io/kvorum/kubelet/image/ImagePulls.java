@@ -7,6 +7,7 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.desired.ClusterObjects;
+import io.kvorum.model.task.Threads;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,7 +157,7 @@ public final class ImagePulls {
         }
         pulls.put(request, new Pull.Running(failures));
         whenDone.began("Pulling image \"" + request.image() + "\"");
-        Thread.ofVirtual().name("pull-" + request.image()).start(() -> {
+        Threads.start("pull-" + request.image(), () -> {
             pulls.put(request, pull(pod, request.image(), present, failures));
             whenDone.ended();
         });

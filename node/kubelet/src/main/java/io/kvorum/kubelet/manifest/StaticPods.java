@@ -23,37 +23,34 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the static pods of the manifest directory as long as their files exist, regardless of the API server, and maintains their mirror
- * pods. One thread calls {@link #look}; status updates are thread-safe.
+ * pods. One thread calls {@link #scan}; status updates are thread-safe.
  */
 public final class StaticPods implements PodStatusSink {
     private static final Logger LOG = LoggerFactory.getLogger(StaticPods.class);
 
     /** The callbacks for added and removed pods. */
-    public record Runner(Consumer<Pod> desire, Consumer<Pod> vanish) {}
+    public record Runner(Consumer<Pod> set, Consumer<Pod> delete) {}
 
     private final Path directory;
     private final String nodeName;
     private final ObjectApi api;
     private final PodStatusSink sink;
+    private final Runner runner;
     private final InstantSource clock;
     /** The static pods by UID. A pod is replaced as a whole when its status changes. */
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
-    private volatile Runner runner = new Runner(pod -> {}, pod -> {});
     private String complaint = "";
 
     /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
-    public StaticPods(Path directory, String nodeName, ObjectApi api, PodStatusSink sink, InstantSource clock) {
+    public StaticPods(
+            Path directory, String nodeName, ObjectApi api, PodStatusSink sink, Runner runner, InstantSource clock) {
         this.directory = directory;
         this.nodeName = nodeName;
         this.api = api;
         this.sink = sink;
+        this.runner = runner;
         this.clock = clock;
-    }
-
-    /** Sets the runner of the static pods. */
-    public void runBy(Runner newRunner) {
-        runner = newRunner;
     }
 
     /** Returns true if the pod is a mirror pod. */
@@ -62,18 +59,18 @@ public final class StaticPods implements PodStatusSink {
     }
 
     /** Starts the pods of new manifests and terminates those of removed ones. */
-    public void look() {
+    public void scan() {
         Map<String, Pod> wanted = read();
         wanted.forEach((uid, pod) -> {
             if (pods.putIfAbsent(uid, pod) == null) {
-                runner.desire().accept(pod);
+                runner.set().accept(pod);
             }
         });
         pods.values().stream()
                 .filter(pod -> !wanted.containsKey(pod.getMetadata().getUid()))
                 .forEach(gone -> {
                     pods.remove(gone.getMetadata().getUid());
-                    runner.vanish().accept(gone);
+                    runner.delete().accept(gone);
                 });
     }
 
@@ -153,7 +150,7 @@ public final class StaticPods implements PodStatusSink {
         Pod current = new PodBuilder(pod).withStatus(status).build();
         Pod before = pods.replace(pod.getMetadata().getUid(), current);
         if (before != null && !status.equals(before.getStatus())) {
-            runner.desire().accept(current);
+            runner.set().accept(current);
         }
         api.find(Pod.class, ObjectKey.of(pod))
                 .filter(mirror -> StaticPod.isMirrorOf(mirror, pod))

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.mirror;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -40,7 +41,7 @@ final class PeerMirrors implements AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(identity)
                 .connectTimeout(CONNECT_LIMIT)
-                .executor(task -> Thread.ofVirtual().name("image-mirror").start(task))
+                .executor(task -> Threads.start("image-mirror", task))
                 .build();
     }
 
@@ -78,7 +79,7 @@ final class PeerMirrors implements AutoCloseable {
         if (questions.isEmpty()) {
             return Optional.empty();
         }
-        try (ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService askers = Executors.newThreadPerTaskExecutor(Threads.virtual("image-mirror-query"))) {
             return Optional.of(askers.invokeAny(questions, LONGEST_SEARCH.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException nobody) {
             return Optional.empty();

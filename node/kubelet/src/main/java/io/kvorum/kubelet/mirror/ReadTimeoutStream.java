@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.mirror;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -22,7 +23,7 @@ final class ReadTimeoutStream extends InputStream {
     ReadTimeoutStream(InputStream body, Duration timeout) {
         this.body = body;
         this.timeout = timeout;
-        Thread.ofVirtual().name("image-mirror-timeout").start(this::watch);
+        Threads.start("image-mirror-timeout", this::watch);
     }
 
     private void watch() {

@@ -9,6 +9,9 @@ import io.kvorum.cri.runtime.VersionResponse;
 import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.devices.DeviceCount;
 import io.kvorum.kubelet.eviction.Pressure;
+import io.kvorum.model.task.TaskHealth;
+import io.kvorum.model.task.TaskRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +20,16 @@ import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Checks that this node can run pods: runtime, network, memory, disk and PIDs. Thread-safe; blocks briefly. */
+/** Checks that this node can run pods: background tasks, runtime, network, memory, disk and PIDs. Thread-safe; blocks briefly. */
 public final class NodeHealthCheck {
     /** Since 1.7, containerd also has a condition that is false while its configuration uses deprecated settings. */
     private static final List<String> REQUIRED_CONDITIONS = List.of("RuntimeReady", "NetworkReady");
 
+    /** A task that recovers within this time does not make the node not Ready. */
+    private static final Duration FAILURE_GRACE = Duration.ofSeconds(10);
+
     private final CriClient cri;
+    private final TaskRegistry tasks;
     private final BooleanSupplier runtimeIsUp;
     private final Supplier<Pressure> pressure;
     private final Supplier<List<String>> volumesInUse;
@@ -33,11 +40,13 @@ public final class NodeHealthCheck {
 
     public NodeHealthCheck(
             CriClient cri,
+            TaskRegistry tasks,
             BooleanSupplier runtimeIsUp,
             Supplier<Pressure> pressure,
             Supplier<List<String>> volumesInUse,
             Supplier<SortedMap<String, DeviceCount>> devices) {
         this.cri = cri;
+        this.tasks = tasks;
         this.runtimeIsUp = runtimeIsUp;
         this.pressure = pressure;
         this.volumesInUse = volumesInUse;
@@ -67,6 +76,21 @@ public final class NodeHealthCheck {
         if (isShuttingDown) {
             return Optional.of("node is shutting down");
         }
+        return brokenTask(tasks.broken()).or(this::runtimeTrouble);
+    }
+
+    /** Omits the duration and the reason, because each change of the message is a write to the Node. */
+    static Optional<String> brokenTask(List<TaskHealth> broken) {
+        return broken.stream()
+                .filter(TaskHealth::isNeededForPods)
+                .filter(task ->
+                        task.state() == TaskHealth.State.HUNG || task.duration().compareTo(FAILURE_GRACE) >= 0)
+                .map(task -> "background task %s %s; see the node's log"
+                        .formatted(task.name(), task.state() == TaskHealth.State.HUNG ? "hangs" : "has failed"))
+                .findFirst();
+    }
+
+    private Optional<String> runtimeTrouble() {
         if (!runtimeIsUp.getAsBoolean()) {
             return Optional.of("container runtime is down");
         }

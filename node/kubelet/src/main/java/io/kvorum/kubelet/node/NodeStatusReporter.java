@@ -13,6 +13,8 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.linux.HostInfo;
+import io.kvorum.model.task.BackgroundTask;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,9 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,15 +35,15 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Registers the Node, renews its lease (by default every 10 s), and updates its status on a change, after missed heartbeats, and every 5
- * minutes. {@link #register} blocks; everything else runs on background threads until {@link #close}.
+ * minutes. Its tasks run from {@link #start} to {@link #close}.
  */
 public final class NodeStatusReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStatusReporter.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LEASE_SECONDS = 40;
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     /** The check interval while the node is not ready, so that recovery is reported quickly. */
-    private static final Duration TROUBLED_LOOK = Duration.ofMillis(200);
+    private static final Duration NOT_READY_CHECK_INTERVAL = Duration.ofMillis(200);
 
     private static final Duration REPORT = Duration.ofMinutes(5);
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -56,13 +55,16 @@ public final class NodeStatusReporter implements AutoCloseable {
     private final NodeEvents events;
     private final Sources sources;
     private final InstantSource clock;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Semaphore statusWanted = new Semaphore(0);
+    private final CountDownLatch registration = new CountDownLatch(1);
+    private final BackgroundTask registrationTask;
+    private final BackgroundTask leaseTask;
+    private final BackgroundTask statusTask;
     private final HeartbeatGap silence;
     private final AnnotationRateLimiter annotationChanges = new AnnotationRateLimiter();
     private NodeStatus reported = new NodeStatus();
     private Instant reportedAt = Instant.EPOCH;
     private boolean isTroubled = true;
+    private boolean isAnnotationPending;
     private volatile String nodeUid = "";
 
     /** The inputs of the node's status. {@code cachedNode} is empty until the nodes have been listed. */
@@ -83,30 +85,52 @@ public final class NodeStatusReporter implements AutoCloseable {
         this.sources = sources;
         this.clock = clock;
         this.silence = new HeartbeatGap(clock.instant());
+        Duration renewal = config.limits().leaseRenewal();
+        this.registrationTask = apiTask("node-registration", RETRY)
+                .untilSuccess()
+                .neededForPods()
+                .build(withApiMessage(this::register));
+        this.leaseTask = apiTask("node-lease", renewal).every(renewal).build(withApiMessage(this::renewLease));
+        this.statusTask = apiTask("node-status", CHECK_INTERVAL)
+                .after(NOT_READY_CHECK_INTERVAL)
+                .every(() -> isTroubled ? NOT_READY_CHECK_INTERVAL : CHECK_INTERVAL)
+                .build(withApiMessage(this::refresh));
     }
 
-    /** Waits until the Node exists with its first status. Returns false if closed before that. */
-    public boolean register() {
-        while (closing.getCount() > 0) {
+    private static BackgroundTask.Builder apiTask(String name, Duration longestBackoff) {
+        return BackgroundTask.named(name)
+                .expecting(KubernetesClientException.class, UncheckedIOException.class)
+                .backoff(RETRY, longestBackoff);
+    }
+
+    /** Shortens the message of a failed request, which the task logs and reports. */
+    private static BackgroundTask.Step withApiMessage(Runnable step) {
+        return () -> {
             try {
-                Node node = registered();
-                reported = Optional.ofNullable(node.getStatus()).orElseGet(NodeStatus::new);
-                events.started(reported, new HostInfo().bootId());
-                report();
-                renewLease();
-                Thread.ofVirtual()
-                        .name("node-lease")
-                        .start(() -> repeat(() -> pause(config.limits().leaseRenewal()), this::renewLease));
-                Thread.ofVirtual().name("node-status").start(() -> repeat(this::awaitNextLook, this::refresh));
-                return true;
-            } catch (RuntimeException notYet) {
-                LOG.atWarn()
-                        .addKeyValue("why", ApiErrorMessage.of(notYet))
-                        .log("failed to register the node, retrying");
-                pause(RETRY);
+                step.run();
+            } catch (KubernetesClientException failure) {
+                throw new KubernetesClientException(ApiErrorMessage.of(failure), failure);
             }
-        }
-        return false;
+        };
+    }
+
+    public void start() {
+        registrationTask.start();
+    }
+
+    /** Blocks until the Node exists with its first status. Thread-safe. */
+    public void awaitRegistered() throws InterruptedException {
+        registration.await();
+    }
+
+    private void register() {
+        Node node = registered();
+        reported = Optional.ofNullable(node.getStatus()).orElseGet(NodeStatus::new);
+        events.started(reported, new HostInfo().bootId());
+        report();
+        leaseTask.start();
+        statusTask.start();
+        registration.countDown();
     }
 
     /** The UID of the most recently registered Node; empty before registration. Thread-safe. */
@@ -125,7 +149,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         SortedMap<String, String> present = view.annotations();
         present.forEach(annotations::put);
         Node node = api.mergePatch(Node.class, key, JSON.writeValueAsString(patch))
-                .orElseThrow(() -> new IllegalStateException("the Node object was deleted during registration"));
+                .orElseThrow(() -> new KubernetesClientException("the Node object was deleted during registration"));
         nodeUid = node.getMetadata().getUid();
         identify(node);
         annotationChanges.registered(present);
@@ -198,47 +222,45 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     private void annotate() {
         Instant now = clock.instant();
-        if (!annotationChanges.isLookDue(now)) {
+        if (!isAnnotationPending && !annotationChanges.isLookDue(now)) {
             return;
         }
         SortedMap<String, String> annotations = view.annotations();
-        if (annotationChanges.areDue(annotations, now)) {
+        isAnnotationPending = annotationChanges.areDue(annotations, now);
+        if (isAnnotationPending) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             ObjectNode changed = patch.putObject("metadata").putObject("annotations");
             annotations.forEach(changed::put);
             ObjectKey key = ObjectKey.ofCluster(config.identity().name());
             api.mergePatch(Node.class, key, JSON.writeValueAsString(patch));
             annotationChanges.written(annotations, now);
+            isAnnotationPending = false;
         }
     }
 
     private void renewLease() {
         ObjectKey key = new ObjectKey(LEASES, config.identity().name());
         ZonedDateTime now = ZonedDateTime.ofInstant(clock.instant().truncatedTo(ChronoUnit.MICROS), ZoneOffset.UTC);
-        try {
-            OwnerReference owner = owner();
-            Optional<Lease> renewed = api.mergePatch(Lease.class, key, """
-                {"metadata":{"ownerReferences":[%s]},"spec":{"renewTime":"%s"}}
-                """.formatted(
-                            api.client().getKubernetesSerialization().asJson(owner), microTime(now)));
-            if (renewed.isEmpty()) {
-                api.createIfAbsent(new LeaseBuilder()
-                        .withNewMetadata()
-                        .withNamespace(LEASES)
-                        .withName(config.identity().name())
-                        .withOwnerReferences(owner)
-                        .endMetadata()
-                        .withNewSpec()
-                        .withHolderIdentity(config.identity().name())
-                        .withLeaseDurationSeconds(LEASE_SECONDS)
-                        .withRenewTime(now)
-                        .endSpec()
-                        .build());
-            }
-            silence.heard(clock.instant(), config.limits().leaseRenewal());
-        } catch (KubernetesClientException failure) {
-            LOG.atWarn().addKeyValue("why", ApiErrorMessage.of(failure)).log("failed to renew the node lease");
+        OwnerReference owner = owner();
+        Optional<Lease> renewed = api.mergePatch(Lease.class, key, """
+            {"metadata":{"ownerReferences":[%s]},"spec":{"renewTime":"%s"}}
+            """.formatted(
+                        api.client().getKubernetesSerialization().asJson(owner), microTime(now)));
+        if (renewed.isEmpty()) {
+            api.createIfAbsent(new LeaseBuilder()
+                    .withNewMetadata()
+                    .withNamespace(LEASES)
+                    .withName(config.identity().name())
+                    .withOwnerReferences(owner)
+                    .endMetadata()
+                    .withNewSpec()
+                    .withHolderIdentity(config.identity().name())
+                    .withLeaseDurationSeconds(LEASE_SECONDS)
+                    .withRenewTime(now)
+                    .endSpec()
+                    .build());
         }
+        silence.heard(clock.instant(), config.limits().leaseRenewal());
     }
 
     /** Returns the owner reference that causes the lease to be deleted with its Node. */
@@ -258,44 +280,13 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     /** Triggers a status check and update before the next interval. Thread-safe. */
     public void reportSoon() {
-        statusWanted.release();
-    }
-
-    /** Waits until the next status check is due. Returns true if this reporter was closed. */
-    private boolean awaitNextLook() {
-        try {
-            var _ = statusWanted.tryAcquire((isTroubled ? TROUBLED_LOOK : LOOK).toMillis(), TimeUnit.MILLISECONDS);
-            return closing.getCount() == 0;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return true;
-        }
-    }
-
-    /** @param wait returns true to stop */
-    private void repeat(BooleanSupplier wait, Runnable act) {
-        while (!wait.getAsBoolean()) {
-            try {
-                act.run();
-            } catch (RuntimeException failure) {
-                LOG.atWarn()
-                        .addKeyValue("why", ApiErrorMessage.of(failure))
-                        .log("failed to update the node status, retrying");
-            }
-        }
-    }
-
-    private boolean pause(Duration time) {
-        try {
-            return closing.await(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return true;
-        }
+        statusTask.wake();
     }
 
     @Override
     public void close() {
-        closing.countDown();
+        registrationTask.close();
+        leaseTask.close();
+        statusTask.close();
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.plugin;
 
-import io.kvorum.model.task.Backoff;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -13,8 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class OnDemandSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandSocket.class);
     private static final int BUFFER_BYTES = 8192;
-    private static final Backoff RETRY = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final Duration RETRY = Duration.ofMillis(500);
 
     /** Accepts the next connection. */
     @FunctionalInterface
@@ -34,11 +33,16 @@ public final class OnDemandSocket implements AutoCloseable {
         SocketChannel next(ServerSocketChannel listener) throws IOException;
     }
 
-    private final ServerSocketChannel listener;
+    private final Path socket;
     private final Acceptance acceptance;
     private final Supplier<Path> server;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task = BackgroundTask.named("plugin-listener")
+            .continuously()
+            .expecting(IOException.class)
+            .backoff(RETRY, RETRY)
+            .build(this::accept);
     private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+    private volatile ServerSocketChannel listener;
 
     /**
      * @param socket recreated if it exists
@@ -51,44 +55,34 @@ public final class OnDemandSocket implements AutoCloseable {
     OnDemandSocket(Path socket, Supplier<Path> server, Acceptance acceptance) {
         this.acceptance = acceptance;
         this.server = server;
+        this.socket = socket;
         try {
-            Files.createDirectories(socket.getParent());
-            Files.deleteIfExists(socket);
-            listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            listener.bind(UnixDomainSocketAddress.of(socket));
+            listener = listen(socket);
         } catch (IOException failure) {
             throw new UncheckedIOException("failed to listen on " + socket, failure);
         }
-        Thread.ofVirtual().name("plugin-listener").start(this::accept);
+        task.start();
     }
 
-    /** Continues after a failed accept, for example when the process is out of file descriptors. */
-    private void accept() {
-        int failures = 0;
-        while (listener.isOpen()) {
-            try {
-                SocketChannel client = acceptance.next(listener);
-                failures = 0;
-                Thread.ofVirtual().name("plugin-client").start(() -> connect(client));
-            } catch (IOException failure) {
-                failures++;
-                if (!listener.isOpen() || isClosedWithin(RETRY.after(failures), failure)) {
-                    return;
-                }
-            }
+    /** Accepts one connection. */
+    private void accept() throws IOException {
+        if (!listener.isOpen()) { // An interrupt closes the channel.
+            listener = listen(socket);
         }
+        task.progressed();
+        SocketChannel client = task.idle(() -> acceptance.next(listener));
+        Threads.start("plugin-client", () -> connect(client));
     }
 
-    private boolean isClosedWithin(Duration wait, IOException failure) {
-        LOG.atWarn()
-                .addKeyValue("why", failure.toString())
-                .addKeyValue("retryInMillis", wait.toMillis())
-                .log("failed to accept a plugin connection, retrying");
+    private static ServerSocketChannel listen(Path socket) throws IOException {
+        Files.createDirectories(socket.getParent());
+        Files.deleteIfExists(socket);
+        ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            return closing.await(wait.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return true;
+            return channel.bind(UnixDomainSocketAddress.of(socket));
+        } catch (IOException failure) {
+            closeQuietly(channel);
+            throw failure;
         }
     }
 
@@ -96,7 +90,7 @@ public final class OnDemandSocket implements AutoCloseable {
         open.add(client);
         try (client;
                 SocketChannel behind = SocketChannel.open(UnixDomainSocketAddress.of(server.get()))) {
-            Thread back = Thread.ofVirtual().name("plugin-client-back").start(() -> pass(behind, client));
+            Thread back = Threads.start("plugin-client-back", () -> pass(behind, client));
             pass(client, behind);
             back.join();
         } catch (IOException | RuntimeException failure) {
@@ -136,7 +130,7 @@ public final class OnDemandSocket implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.close();
         closeQuietly(listener);
         open.forEach(OnDemandSocket::closeQuietly);
     }

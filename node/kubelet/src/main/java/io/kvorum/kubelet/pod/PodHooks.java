@@ -12,6 +12,7 @@ import io.kvorum.kubelet.pod.state.ObservedContainer;
 import io.kvorum.kubelet.pod.state.PodObservation;
 import io.kvorum.kubelet.probe.CheckOutcome;
 import io.kvorum.kubelet.probe.Checks;
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -50,7 +51,7 @@ final class PodHooks {
             return false;
         }
         String name = subject.container().getName();
-        Thread.ofVirtual().name("poststart-" + name).start(() -> {
+        Threads.start("poststart-" + name, () -> {
             if (succeeds(pod, hook.get(), subject, Optional.empty())) {
                 news.about(subject.containerId(), name, old -> {
                     then.run();
@@ -99,7 +100,7 @@ final class PodHooks {
                 .filter(_ -> !grace.isZero())
                 .ifPresent(hook -> preStopHooks.computeIfAbsent(
                         subject.containerId(),
-                        _ -> Thread.ofVirtual().name("prestop-" + name).start(() -> {
+                        _ -> Threads.start("prestop-" + name, () -> {
                             if (!succeeds(pod, hook, subject, Optional.of(grace))) {
                                 environment
                                         .events()
@@ -121,7 +122,7 @@ final class PodHooks {
         String name = target.name();
         subject.ifPresent(about -> beginPreStop(pod, about, stop.grace()));
         Thread hook = preStopHooks.get(target.id());
-        Thread.ofVirtual().name("stop-" + name).start(() -> {
+        Threads.start("stop-" + name, () -> {
             try {
                 Instant start = environment.clock().instant();
                 if (hook != null) {

@@ -10,13 +10,13 @@ import io.kvorum.kubelet.probe.Checks;
 import io.kvorum.kubelet.probe.ContainerProbes;
 import io.kvorum.kubelet.probe.ProbeResults;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs the probes of one pod's running containers and stores the results in {@link ContainerRecord}s. Used only by the pod worker's
- * thread.
+ * thread, except for {@link #close}.
  */
 final class PodProbes {
     private final PodRef ref;
@@ -24,7 +24,7 @@ final class PodProbes {
     private final ProbeResults results;
     private final Checks checks;
     private final ContainerRecordUpdater news;
-    private final Map<String, ContainerProbes> byContainerId = new HashMap<>();
+    private final Map<String, ContainerProbes> byContainerId = new ConcurrentHashMap<>();
 
     PodProbes(PodRef ref, PodWorkerContext environment, Checks checks, ContainerRecordUpdater news) {
         this.ref = ref;
@@ -36,7 +36,8 @@ final class PodProbes {
     }
 
     void begin(Pod pod, Checks.Subject subject, boolean alreadyStarted) {
-        ContainerProbes fresh = new ContainerProbes(checks, subject, new Findings(pod, subject));
+        ContainerProbes fresh =
+                new ContainerProbes(ref.namespace() + "/" + ref.name(), checks, subject, new Findings(pod, subject));
         byContainerId.put(subject.containerId(), fresh);
         fresh.begin(alreadyStarted);
     }

@@ -8,6 +8,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.desired.SetupFailed;
+import io.kvorum.kubelet.disk.DiskFailed;
+import io.kvorum.kubelet.linux.MountFailed;
+import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.pod.runtime.RuntimeObserver;
 import io.kvorum.kubelet.pod.state.Action;
 import io.kvorum.kubelet.pod.state.ContainerRecord;
@@ -22,6 +25,8 @@ import io.kvorum.kubelet.pod.state.PodPlan;
 import io.kvorum.kubelet.pod.state.PodStatusGenerator;
 import io.kvorum.kubelet.pod.state.RestartBackoff;
 import io.kvorum.kubelet.probe.Checks;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.CommandFailed;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,14 +39,16 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sync loop of one pod: observe, plan, act, report, wait. It runs on a dedicated thread, which alone accesses the {@link
- * ContainerRecord}s. {@link #desire}, {@link #vanish} and {@link #poke} are thread-safe and never block.
+ * The sync loop of one pod: observe, plan, act, report, wait. Its task alone accesses the {@link ContainerRecord}s and the {@link
+ * PodWorkerState}, which lists the transitions. {@link #set}, {@link #delete} and {@link #wake} are thread-safe and never block.
  */
 final class PodWorker {
     private static final Logger LOG = LoggerFactory.getLogger(PodWorker.class);
@@ -51,95 +58,103 @@ final class PodWorker {
     private static final int MAX_ROUNDS = 20;
 
     /** A queued update of one container's {@link ContainerRecord}. */
-    private record News(String container, UnaryOperator<ContainerRecord> change) {}
+    private record Update(String container, UnaryOperator<ContainerRecord> change) {}
 
-    private static final News POKE = new News(PodPlan.WHOLE_POD, UnaryOperator.identity());
+    private static final Update WAKE = new Update(PodPlan.WHOLE_POD, UnaryOperator.identity());
 
-    private final PodWorkerContext environment;
+    private final PodWorkerContext context;
     private final PodRef ref;
-    private final RuntimeObserver runtime;
+    private final RuntimeObserver observer;
     private final StatusPublisher publisher;
-    private final DesiredStateTracker intent;
-    private final PodActions acts;
-    private final PodAdmitter admission;
+    private final DesiredStateTracker tracker;
+    private final PodActions actions;
+    private final PodAdmitter admitter;
     private final PodResize resize;
-    private final ResizeActions resizeActs;
+    private final ResizeActions resizeActions;
     private final PodProbes probes;
     private final PodHooks hooks;
     private final PodImages images;
-    private final BackoffEvents backoffs;
+    private final BackoffEvents backoffEvents;
     private final PodTimer timer;
+    private final PodFailureLog failureLog;
+    private final Runnable onRemoved;
+    private final BackgroundTask task;
     /** The queued updates. When the queue is full, senders block for at most 5 s; the periodic relist repairs dropped updates. */
-    private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
+    private final BlockingQueue<Update> inbox = new ArrayBlockingQueue<>(256);
 
-    private final Map<String, ContainerRecord> notes = new HashMap<>();
+    private final Map<String, ContainerRecord> records = new HashMap<>();
     private final PodShutdown.Stopping stopping =
             new PodShutdown.Stopping(new CountDownLatch(1), new CountDownLatch(1));
     private volatile Pod desired;
-    private volatile boolean stopped;
+    private PodWorkerState state = new PodWorkerState.Active();
+    private Duration untilNextSync = Duration.ZERO;
     private PodObservation lastObserved = PodObservation.NOTHING;
     private Instant refreshed = Instant.EPOCH;
-    private volatile boolean areVolumesOld;
+    private volatile boolean areVolumesStale;
     private int setupFailures;
-    private boolean concluded;
-    private boolean volumesLetGo;
 
-    /** The pod's final status, set once the pod has terminated. It stays available after a deletion has removed the containers. */
-    private Optional<PodStatus> finalStatus = Optional.empty();
-
-    PodWorker(
-            PodWorkerContext environment,
-            Pod desired,
-            RuntimeObserver runtime,
+    /** The parts of {@link PodWorkers} that each worker uses. {@code onRemoved} receives the UID of a pod whose worker has ended. */
+    record Owner(
+            RuntimeObserver observer,
             StatusPublisher publisher,
-            PodAdmitter.NodePods node) {
-        this.environment = environment;
+            PodAdmitter.NodePods pods,
+            Consumer<String> onRemoved) {}
+
+    PodWorker(PodWorkerContext context, Pod desired, Owner owner) {
+        this.context = context;
         this.desired = desired;
         this.ref = PodRef.of(desired);
-        this.runtime = runtime;
-        this.publisher = publisher;
-        this.intent = new DesiredStateTracker(environment.events());
-        this.acts = new PodActions(environment, ref);
-        this.admission = new PodAdmitter(environment, node, acts, desired, this::poke);
-        this.resize = new PodResize(node.allocations(), environment.events(), desired);
-        this.resizeActs = new ResizeActions(environment);
-        this.backoffs = new BackoffEvents(environment.events());
-        this.timer = new PodTimer(environment.meters());
-        Checks checks = new Checks(environment.cri());
-        this.probes = new PodProbes(ref, environment, checks, this::send);
-        this.images = new PodImages(environment, this::note, this::send);
-        this.hooks = new PodHooks(environment, checks, this::send);
+        this.observer = owner.observer();
+        this.publisher = owner.publisher();
+        this.tracker = new DesiredStateTracker(context.events());
+        this.actions = new PodActions(context, ref);
+        this.admitter = new PodAdmitter(context, owner.pods(), actions, desired, this::wake);
+        this.resize = new PodResize(owner.pods().allocations(), context.events(), desired);
+        this.resizeActions = new ResizeActions(context);
+        this.backoffEvents = new BackoffEvents(context.events());
+        this.timer = new PodTimer(context.meters());
+        Checks checks = new Checks(context.cri());
+        this.probes = new PodProbes(ref, context, checks, this::send);
+        this.images = new PodImages(context, this::updateRecord, this::send);
+        this.hooks = new PodHooks(context, checks, this::send);
+        this.failureLog = new PodFailureLog(ref, "failed to sync a pod", "synced a pod after a failure");
+        this.onRemoved = () -> owner.onRemoved().accept(ref.uid());
+        this.task = PodWorkers.taskFor(desired).build(this::run);
     }
 
-    void desire(Pod pod) {
+    void start() {
+        task.start();
+    }
+
+    void set(Pod pod) {
         if (!Objects.equals(
                 pod.getMetadata().getAnnotations(), desired.getMetadata().getAnnotations())) {
             // Users update a pod to refresh its volumes immediately.
-            areVolumesOld = true;
+            areVolumesStale = true;
         }
         if (PodPhase.isOverInApi(pod)) {
-            resize.release(); // Release immediately, because the next event may be for a pod that the scheduler
-            // assigned to the freed resources.
+            // The next event may be for a pod that the scheduler assigned to the freed resources.
+            resize.release();
         }
         desired = pod;
-        poke();
+        wake();
     }
 
     /** Evicts the pod. Returns false if the pod is already terminating. */
     boolean evict(Duration grace, String message) {
-        boolean isNews =
-                intent.evict(desired, grace, new PodStatusGenerator.Ending(PodStatusGenerator.Ending.EVICTED, message));
-        if (isNews) {
-            poke();
+        boolean isEvicted = tracker.evict(
+                desired, grace, new PodStatusGenerator.Ending(PodStatusGenerator.Ending.EVICTED, message));
+        if (isEvicted) {
+            wake();
         }
-        return isNews;
+        return isEvicted;
     }
 
     /** Terminates the pod and gives its resources to a critical pod at once. */
     void preempt() {
-        intent.evict(desired, PodPlan.graceOf(desired), PodStatusGenerator.Ending.PREEMPTED);
+        tracker.evict(desired, PodPlan.graceOf(desired), PodStatusGenerator.Ending.PREEMPTED);
         resize.release();
-        poke();
+        wake();
     }
 
     Pod pod() {
@@ -148,112 +163,100 @@ final class PodWorker {
 
     /** Stops the pod because the host shuts down. */
     PodShutdown.Stopping shutDown(Duration grace, boolean failsPod) {
-        intent.shutDown(grace, environment.clock().instant(), failsPod);
-        poke();
+        tracker.shutDown(grace, context.clock().instant(), failsPod);
+        wake();
         return stopping;
     }
 
     /** Signals that the pod's API object was deleted. */
-    void vanish() {
-        intent.vanish();
+    void delete() {
+        tracker.delete();
         resize.release();
-        poke();
+        wake();
     }
 
-    void poke() {
-        inbox.offer(POKE);
+    void wake() {
+        inbox.offer(WAKE);
     }
 
-    /** Stops the thread only; containers keep running. */
-    void leave() {
-        stopped = true;
-        poke();
+    /** Stops the worker without waiting for it; containers keep running. */
+    void stop() {
+        task.cancel();
+        wake();
     }
 
-    /** Runs until the pod is removed or {@link #leave} is called. Returns true if the pod was removed. */
-    boolean live() {
-        while (!stopped) {
-            Optional<Instant> wakeAt = Optional.empty();
-            try {
-                wakeAt = timedStep();
-                if (isOver()) {
-                    publisher.forget(ref.uid());
-                    resize.release();
-                    probes.close();
-                    stopping.containers().countDown();
-                    stopping.sandbox().countDown();
-                    return true;
-                }
-            } catch (CriException failure) {
-                LOG.atWarn()
-                        .addKeyValue("pod", ref.name())
-                        .addKeyValue("why", failure.getMessage())
-                        .log("failed to sync a pod");
-                wakeAt = Optional.of(environment.clock().instant().plus(RETRY));
-            } catch (UncheckedIOException | KubernetesClientException stuck) {
-                LOG.atWarn()
-                        .addKeyValue("pod", ref.name())
-                        .addKeyValue("why", stuck.getMessage())
-                        .log("failed to sync a pod");
-                wakeAt = Optional.of(environment.clock().instant().plus(RETRY.multipliedBy(5)));
-            } catch (RuntimeException failure) {
-                LOG.atError().addKeyValue("pod", ref.name()).setCause(failure).log("failed to sync a pod");
-                wakeAt = Optional.of(environment.clock().instant().plus(RETRY.multipliedBy(5)));
-            }
-            awaitNews(wakeAt);
-        }
+    /** Waits a few seconds for a stopped worker, and stops its probes. */
+    void awaitStopped() {
+        task.close();
         probes.close();
-        return false;
     }
 
-    private boolean isOver() {
-        return concluded && intent.hasVanished();
-    }
-
-    private void awaitNews(Optional<Instant> wakeAt) {
-        Instant now = environment.clock().instant();
-        Duration wait = wakeAt.map(at -> Duration.between(now, at))
-                .filter(time -> time.compareTo(REFRESH) < 0)
-                .orElse(REFRESH);
-        try {
-            applyNews(inbox.poll(Math.max(1, wait.toMillis()), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException interrupted) {
-            stopped = true;
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void applyNews(@Nullable News first) {
-        for (News news = first; news != null; news = inbox.poll()) {
-            note(news.container(), news.change());
-        }
-    }
-
-    private Optional<Instant> timedStep() {
+    /** Waits for an update or the next sync, and syncs the pod once. */
+    private void run() throws InterruptedException {
+        long waitMillis = untilNextSync.toMillis();
+        untilNextSync = Duration.ZERO; // After an exception, the task's backoff is the only delay.
+        applyUpdates(task.idle(() -> inbox.poll(waitMillis, TimeUnit.MILLISECONDS)));
         Pod pod = desired;
         long startNanos = System.nanoTime();
         try {
-            return step();
+            untilNextSync = sync().map(this::timeUntil).orElse(REFRESH);
+            failureLog.succeeded();
+            if (state instanceof PodWorkerState.Removed && tracker.isDeleted()) {
+                finish();
+            }
+        } catch (CriException
+                | KubernetesClientException
+                | UncheckedIOException
+                | SetupFailed
+                | CommandFailed
+                | MountFailed
+                | DiskFailed
+                | PluginFailed failure) {
+            failureLog.failed(failure);
+            untilNextSync = failure instanceof CriException ? RETRY : RETRY.multipliedBy(5);
         } finally {
             timer.synced(pod, startNanos);
+            if (task.isClosed()) {
+                probes.close();
+            }
+        }
+    }
+
+    private Duration timeUntil(Instant time) {
+        return Duration.ofMillis(
+                Math.clamp(Duration.between(context.clock().instant(), time).toMillis(), 1, REFRESH.toMillis()));
+    }
+
+    private void finish() {
+        publisher.forget(ref.uid());
+        resize.release();
+        stopping.containers().countDown();
+        stopping.sandbox().countDown();
+        onRemoved.run();
+        task.cancel();
+    }
+
+    private void applyUpdates(@Nullable Update first) {
+        for (Update update = first; update != null; update = inbox.poll()) {
+            updateRecord(update.container(), update.change());
         }
     }
 
     /** Observes, reports, plans and acts until nothing is left to do. Returns the time of the next sync. */
-    private Optional<Instant> step() {
-        for (int round = 0; round < MAX_ROUNDS && !stopped; round++) {
-            applyNews(inbox.poll());
-            boolean isShuttingDown = intent.isShuttingDown();
+    private Optional<Instant> sync() {
+        for (int round = 0; round < MAX_ROUNDS && !task.isClosed(); round++) {
+            applyUpdates(inbox.poll());
+            boolean isShuttingDown = tracker.isShuttingDown();
             Pod pod = resize.allocate(desired);
             images.followChanges(pod);
-            PodObservation observed = runtime.observe(ref.uid(), lastObserved);
+            PodObservation observed = observer.observe(ref.uid(), lastObserved);
             lastObserved = observed;
             adopt(pod, observed);
             PodPlan.Situation situation = situation(pod, observed);
-            if (!admission.decide(situation)) {
+            if (!admitter.decide(situation)) {
                 return Optional.empty();
             }
-            if (admission.rejected().isPresent() && situation.intent() instanceof DesiredState.Run) {
+            if (admitter.rejected().isPresent() && situation.intent() instanceof DesiredState.Run) {
                 report(situation);
                 return Optional.empty();
             }
@@ -267,45 +270,45 @@ final class PodWorker {
                 stopping.containers().countDown();
             }
             PodPlan plan = PodPlan.of(situation);
-            if (concluded || plan.actions().isEmpty()) {
+            if (state instanceof PodWorkerState.Removed || plan.actions().isEmpty()) {
                 if (isShuttingDown && observed.isStopped()) {
                     stopping.sandbox().countDown();
                 }
-                letGoOfVolumes(situation);
+                releaseVolumes(situation);
                 return plan.wakeAt();
             }
             for (Action action : plan.actions()) {
-                act(action, situation);
+                execute(action, situation);
             }
         }
-        return Optional.of(environment.clock().instant().plus(RETRY));
+        return Optional.of(context.clock().instant().plus(RETRY));
     }
 
     private void maintainCgroups(PodPlan.Situation situation) {
-        environment.cgroups().account(situation.pod(), situation.intent() instanceof DesiredState.Run);
+        context.cgroups().account(situation.pod(), situation.intent() instanceof DesiredState.Run);
         situation.observed().containers().stream()
                 .filter(ObservedContainer::isRunning)
-                .forEach(container -> environment.cgroups().restoreOomGroup(situation.pod(), container.id()));
+                .forEach(container -> context.cgroups().restoreOomGroup(situation.pod(), container.id()));
     }
 
     /** Releases the volumes and devices of a terminated pod, which keeps only its logs. */
-    private void letGoOfVolumes(PodPlan.Situation situation) {
+    private void releaseVolumes(PodPlan.Situation situation) {
         boolean isOver =
                 PodPhase.isOverInApi(situation.pod()) && situation.observed().isStopped();
-        if (isOver && !concluded && !volumesLetGo) {
-            acts.letGo(situation.pod());
-            volumesLetGo = true;
+        if (isOver && state.holdsVolumes()) {
+            actions.letGo(situation.pod());
+            state = state.released();
         }
     }
 
     private PodPlan.Situation situation(Pod pod, PodObservation observed) {
-        Instant now = environment.clock().instant();
-        return new PodPlan.Situation(pod, observed, Map.copyOf(notes), resize.state(), intent.at(pod, now), now);
+        Instant now = context.clock().instant();
+        return new PodPlan.Situation(pod, observed, Map.copyOf(records), resize.state(), tracker.at(pod, now), now);
     }
 
     private void report(PodPlan.Situation situation) {
-        if (!intent.hasVanished()
-                && !concluded
+        if (!tracker.isDeleted()
+                && !(state instanceof PodWorkerState.Removed)
                 && !situation.pod().getSpec().getContainers().isEmpty()) {
             PodStatus status = status(situation);
             if (PodPhase.isOver(status)
@@ -313,41 +316,41 @@ final class PodWorker {
                 if (situation.observed().hasRunningContainers()) {
                     return; // Once the API shows the pod as terminated, other pods get its devices.
                 }
-                acts.releaseClaims(situation.pod());
+                actions.releaseClaims(situation.pod());
             }
             publisher.publish(situation.pod(), status);
             timer.reported(status);
-            backoffs.tell(situation.pod(), status);
+            backoffEvents.tell(situation.pod(), status);
         }
     }
 
     private PodStatus status(PodPlan.Situation situation) {
-        Optional<PodStatus> settled = finalStatus.or(admission::rejected);
+        Optional<PodStatus> settled = state.finalStatus().or(admitter::rejected);
         if (settled.isPresent()) {
             return settled.get();
         }
         var host = new PodStatusGenerator.Host(
-                environment.config().identity().address(), () -> acts.canMountReadOnlyBelow(situation.pod()));
-        PodStatus status = new PodStatusGenerator(situation, host, intent.ending()).compute();
+                context.config().identity().address(), () -> actions.canMountReadOnlyBelow(situation.pod()));
+        PodStatus status = new PodStatusGenerator(situation, host, tracker.ending()).compute();
         if (PodPhase.isOver(status) && !situation.observed().hasRunningContainers()) {
-            finalStatus = Optional.of(status);
+            state = state.terminated(status);
         }
         return status;
     }
 
     private void refreshVolumes(PodPlan.Situation situation) {
         Instant now = situation.now();
-        boolean due = areVolumesOld || refreshed.plus(REFRESH).isBefore(now);
+        boolean due = areVolumesStale || refreshed.plus(REFRESH).isBefore(now);
         if (due
                 && situation.intent() instanceof DesiredState.Run
                 && !situation.observed().containers().isEmpty()) {
             refreshed = now;
-            areVolumesOld = false;
+            areVolumesStale = false;
             situation.observed().currentSandbox().ifPresent(sandbox -> {
                 try {
-                    acts.refreshVolumes(situation.pod(), acts.addressesOf(situation.pod(), sandbox));
+                    actions.refreshVolumes(situation.pod(), actions.addressesOf(situation.pod(), sandbox));
                 } catch (SetupFailed failure) {
-                    acts.warn(situation.pod(), failure);
+                    actions.warn(situation.pod(), failure);
                 }
             });
         }
@@ -362,16 +365,16 @@ final class PodWorker {
         for (Container container : PodPhase.allContainers(pod)) {
             Optional<ObservedContainer> running =
                     observed.latest(container.getName()).filter(ObservedContainer::isRunning);
-            ContainerRecord note = notes.getOrDefault(container.getName(), ContainerRecord.EMPTY);
+            ContainerRecord record = records.getOrDefault(container.getName(), ContainerRecord.EMPTY);
             if (running.isPresent()
-                    && note.probed().filter(running.get().id()::equals).isEmpty()) {
+                    && record.probed().filter(running.get().id()::equals).isEmpty()) {
                 String id = running.get().id();
                 Optional<ContainerStatus> before = publishedStatus(pod, id);
                 boolean started = before.map(status -> Boolean.TRUE.equals(status.getStarted()))
                         .orElse(false);
                 boolean ready = before.map(status -> Boolean.TRUE.equals(status.getReady()))
                         .orElse(false);
-                note(container.getName(), old -> old.launched(id, RestartBackoff.FIRST, started, ready));
+                updateRecord(container.getName(), old -> old.launched(id, RestartBackoff.FIRST, started, ready));
                 resize.adopt(id, container, before.map(ContainerStatus::getResources));
                 probes.begin(pod, subject(pod, container, id, observed), started);
                 hasAdopted = true;
@@ -385,9 +388,9 @@ final class PodWorker {
     /** Gives a running pod the limits of the current settings, such as pod-max-pids. */
     private void updateCgroup(Pod pod, PodObservation observed) {
         try {
-            resizeActs.settle(resize.actuated(pod, observed));
+            resizeActions.settle(resize.actuated(pod, observed));
         } catch (SetupFailed failure) {
-            acts.warn(pod, failure);
+            actions.warn(pod, failure);
         }
     }
 
@@ -395,55 +398,55 @@ final class PodWorker {
         if (pod.getStatus() == null) {
             return Optional.empty();
         }
-        return java.util.stream.Stream.concat(
+        return Stream.concat(
                         pod.getStatus().getContainerStatuses().stream(),
                         pod.getStatus().getInitContainerStatuses().stream())
                 .filter(status -> ("containerd://" + containerId).equals(status.getContainerID()))
                 .findFirst();
     }
 
-    private void act(Action action, PodPlan.Situation situation) {
+    private void execute(Action action, PodPlan.Situation situation) {
         switch (action) {
             case Action.CreateSandbox create -> createSandbox(situation.pod(), create.attempt());
-            case Action.StopSandbox stop -> environment.cri().stopPodSandbox(stop.id());
+            case Action.StopSandbox stop -> context.cri().stopPodSandbox(stop.id());
             case Action.RemoveSandbox remove -> removeSandbox(remove.id(), situation.observed());
             case Action.StartContainer start -> startContainer(start, situation);
             case Action.StopContainer stop -> stopContainer(stop, situation);
             case Action.ReplaceContainer replace -> {
                 ObservedContainer target = replace.stop().container();
-                note(target.name(), old -> old.withReplaced(target.id()));
+                updateRecord(target.name(), old -> old.withReplaced(target.id()));
                 stopContainer(replace.stop(), situation);
             }
             case Action.ResizeContainers change -> resizeContainers(change.containers(), situation);
             case Action.RemoveContainer remove -> {
-                acts.removeContainer(remove.container());
-                runtime.forget(remove.container().id());
+                actions.removeContainer(remove.container());
+                observer.forget(remove.container().id());
             }
             case Action.TearDown _ ->
-                acts.tearDown(situation.pod(), situation.observed().containers());
+                actions.tearDown(situation.pod(), situation.observed().containers());
             case Action.Conclude _ -> {
-                concluded = true;
-                if (!intent.hasVanished()) {
+                if (!tracker.isDeleted()) {
                     publisher.conclude(situation.pod(), status(situation));
                 }
+                state = new PodWorkerState.Removed();
             }
         }
     }
 
     private void removeSandbox(String id, PodObservation observed) {
-        environment.cri().removePodSandbox(id);
+        context.cri().removePodSandbox(id);
         observed.containers().stream()
                 .filter(container -> container.sandboxId().equals(id))
-                .forEach(container -> runtime.forget(container.id()));
+                .forEach(container -> observer.forget(container.id()));
     }
 
     private void createSandbox(Pod pod, int attempt) {
         try {
             if (attempt > 0) {
                 String message = "Pod sandbox changed, it will be killed and re-created.";
-                environment.events().normal(pod, Optional.empty(), "SandboxChanged", message);
+                context.events().normal(pod, Optional.empty(), "SandboxChanged", message);
             }
-            acts.createSandbox(pod, attempt);
+            actions.createSandbox(pod, attempt);
             setupFailures = 0;
         } catch (SetupFailed failure) {
             waitAfterSetup(pod, failure);
@@ -455,11 +458,11 @@ final class PodWorker {
     }
 
     private void waitAfterSetup(Pod pod, SetupFailed failure) {
-        acts.warn(pod, failure);
+        actions.warn(pod, failure);
         Duration wait = Duration.ofMillis(500L << Math.min(setupFailures++, 10));
         Duration bounded = wait.compareTo(LONGEST_SETUP_RETRY) > 0 ? LONGEST_SETUP_RETRY : wait;
-        Instant until = environment.clock().instant().plus(bounded);
-        note(
+        Instant until = context.clock().instant().plus(bounded);
+        updateRecord(
                 PodPlan.WHOLE_POD,
                 old -> old.waitingFor(new ContainerRecord.Waiting(failure.reason(), failure.message()), until));
     }
@@ -473,9 +476,9 @@ final class PodWorker {
         }
         try {
             Optional<String> processesOf = EphemeralContainers.targetId(pod, start.name(), situation.observed());
-            resizeActs.settle(resize.actuated(pod, situation.observed()));
-            String id = acts.startContainer(pod, container, start.attempt(), sandbox.get(), processesOf);
-            note(start.name(), old -> old.launched(id, start.nextBackoff(), false, false));
+            resizeActions.settle(resize.actuated(pod, situation.observed()));
+            String id = actions.startContainer(pod, container, start.attempt(), sandbox.get(), processesOf);
+            updateRecord(start.name(), old -> old.launched(id, start.nextBackoff(), false, false));
             resize.given(id, container);
             begin(pod, container, id, situation.observed());
         } catch (SetupFailed failure) {
@@ -487,28 +490,27 @@ final class PodWorker {
 
     private void resizeContainers(List<ObservedContainer> containers, PodPlan.Situation situation) {
         Pod pod = situation.pod();
-        resizeActs.widen(resize.actuated(pod, situation.observed()), pod);
+        resizeActions.widen(resize.actuated(pod, situation.observed()), pod);
         for (ObservedContainer running : containers) {
             Container container = container(pod, running.name());
-            Optional<String> trouble = resizeActs.update(pod, container, running);
-            if (trouble.isPresent()) {
-                environment
-                        .events()
-                        .warning(pod, Optional.empty(), "ResizeError", ResizeMessage.of("error", pod, trouble.get()));
-                resize.failed(trouble.get(), environment.clock().instant().plus(REFRESH));
+            Optional<String> failure = resizeActions.update(pod, container, running);
+            if (failure.isPresent()) {
+                context.events()
+                        .warning(pod, Optional.empty(), "ResizeError", ResizeMessage.of("error", pod, failure.get()));
+                resize.failed(failure.get(), context.clock().instant().plus(REFRESH));
                 return;
             }
             resize.given(running.id(), container);
         }
         resize.succeeded();
-        resizeActs.settle(resize.actuated(pod, situation.observed()));
-        environment.events().normal(pod, Optional.empty(), "ResizeCompleted", ResizeMessage.of("completed", pod, ""));
+        resizeActions.settle(resize.actuated(pod, situation.observed()));
+        context.events().normal(pod, Optional.empty(), "ResizeCompleted", ResizeMessage.of("completed", pod, ""));
     }
 
     private void failedToStart(Pod pod, Action.StartContainer start, String reason, String message) {
-        environment.events().warning(pod, Optional.of(start.name()), "Failed", "Error: " + message);
-        Instant until = environment.clock().instant().plus(RestartBackoff.FIRST);
-        note(start.name(), old -> old.waitingFor(new ContainerRecord.Waiting(reason, message), until));
+        context.events().warning(pod, Optional.of(start.name()), "Failed", "Error: " + message);
+        Instant until = context.clock().instant().plus(RestartBackoff.FIRST);
+        updateRecord(start.name(), old -> old.waitingFor(new ContainerRecord.Waiting(reason, message), until));
     }
 
     private static Container container(Pod pod, String name) {
@@ -521,13 +523,13 @@ final class PodWorker {
     /** Runs the postStart hook, then starts the probes. */
     private void begin(Pod pod, Container container, String id, PodObservation observed) {
         Checks.Subject subject = subject(pod, container, id, observed);
-        boolean goesOn = hooks.postStart(pod, subject, () -> probes.begin(pod, subject, false));
-        note(container.getName(), old -> old.withBeginning(goesOn));
+        boolean isHookRunning = hooks.postStart(pod, subject, () -> probes.begin(pod, subject, false));
+        updateRecord(container.getName(), old -> old.withBeginning(isHookRunning));
     }
 
     private Checks.Subject subject(Pod pod, Container container, String id, PodObservation observed) {
         String address = observed.currentSandbox()
-                .map(sandbox -> acts.addressesOf(pod, sandbox))
+                .map(sandbox -> actions.addressesOf(pod, sandbox))
                 .filter(addresses -> !addresses.isEmpty())
                 .map(List::getFirst)
                 .orElse("127.0.0.1");
@@ -538,13 +540,14 @@ final class PodWorker {
         ObservedContainer target = stop.container();
         Pod pod = situation.pod();
         Instant until = situation.now().plus(stop.grace());
-        note(target.name(), old -> old.withStopping(Optional.of(new ContainerRecord.Stopping(target.id(), until))));
+        updateRecord(
+                target.name(), old -> old.withStopping(Optional.of(new ContainerRecord.Stopping(target.id(), until))));
         if (situation.isEnding()) {
             beginSidecarHooks(situation, stop.grace());
         } else {
             probes.end(target.id());
         }
-        environment.events().normal(pod, Optional.of(target.name()), "Killing", stop.why());
+        context.events().normal(pod, Optional.of(target.name()), "Killing", stop.why());
         Optional<Checks.Subject> subject = PodPhase.allContainers(pod).stream()
                 .filter(each -> each.getName().equals(target.name()))
                 .findFirst()
@@ -569,19 +572,19 @@ final class PodWorker {
     }
 
     /** Applies a change to a container's record. Used only by the pod worker's thread. */
-    private void note(String container, UnaryOperator<ContainerRecord> change) {
-        notes.put(container, change.apply(notes.getOrDefault(container, ContainerRecord.EMPTY)));
+    private void updateRecord(String container, UnaryOperator<ContainerRecord> change) {
+        records.put(container, change.apply(records.getOrDefault(container, ContainerRecord.EMPTY)));
     }
 
     /** Queues a change to a container's record. Called from other threads; the worker's thread applies the change. */
     private void send(String container, UnaryOperator<ContainerRecord> change) {
         try {
-            if (!inbox.offer(new News(container, change), 5, TimeUnit.SECONDS)) {
+            if (!inbox.offer(new Update(container, change), 5, TimeUnit.SECONDS)) {
                 LOG.atWarn().addKeyValue("pod", ref.name()).log("the pod worker's queue is full, dropping an update");
             }
         } catch (InterruptedException interrupted) {
             // Results of closing probes may be dropped; all other updates must still be delivered.
-            inbox.offer(new News(container, change));
+            inbox.offer(new Update(container, change));
             Thread.currentThread().interrupt();
         }
     }

@@ -15,94 +15,114 @@ import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
 import io.kvorum.kubelet.pod.runtime.RuntimeObserver;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the workers of all pods on this node. They are driven by the API server ({@link #desire}, {@link #vanish}), by runtime events,
+ * Manages the workers of all pods on this node. They are driven by the API server ({@link #set}, {@link #delete}), by runtime events,
  * and by a full relist every 10 s. Thread-safe.
  */
 public final class PodWorkers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodWorkers.class);
-    private static final Duration RELIST = Duration.ofSeconds(10);
     private static final Duration LAST_STATUS_LIMIT = Duration.ofSeconds(3);
-    private static final int RELISTS_PER_CLEANING = 6;
-    private static final List<Integer> ECHO_MILLIS = List.of(30, 100, 400, 1500);
+    private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
+    private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
+    private static final List<Integer> EXIT_RECHECK_MILLIS = List.of(30, 100, 400, 1500);
+    /** Allows for changing the owner of every file of a large volume on an SD card. */
+    private static final Duration SYNC_DEADLINE = Duration.ofMinutes(30);
 
-    private record Worker(PodWorker life, Thread thread) {}
-
-    private final PodWorkerContext environment;
-    private final RuntimeObserver runtime;
+    private final PodWorkerContext context;
+    private final RuntimeObserver observer;
     private final StatusPublisher publisher;
     private final NodeAllocations allocations;
-    private final OrphanedPods leftovers;
-    private final Map<String, Worker> workers = new ConcurrentHashMap<>();
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean complete;
-    private volatile boolean isShuttingDown;
+    private final OrphanedPods orphanedPods;
+    private final PodWorker.Owner owner;
+    private final RuntimeRelist relist;
+    private final Map<String, PodWorker> workers = new ConcurrentHashMap<>();
+    private final BackgroundTask eventTask = BackgroundTask.named("runtime-events")
+            .every(RECONNECT_DELAY)
+            .expecting(CriException.class)
+            .backoff(RECONNECT_DELAY, RECONNECT_DELAY)
+            .build(this::followEvents);
+    /** Separate from the relist, because one pod's unresponsive volume can block it. */
+    private final BackgroundTask cleanupTask = BackgroundTask.named("orphan-cleanup")
+            .after(Duration.ofSeconds(10))
+            .every(CLEANUP_INTERVAL)
+            .deadline(Duration.ofMinutes(30))
+            .expecting(CriException.class, UncheckedIOException.class)
+            .backoff(Duration.ofSeconds(10), CLEANUP_INTERVAL)
+            .build(this::cleanUpOrphans);
+    /** The UIDs of the orphans whose last cleanup failed. Used only by {@link #cleanupTask}. */
+    private final Set<String> failedCleanups = new HashSet<>();
 
-    public PodWorkers(PodWorkerContext environment, PodStatusSink sink) {
-        this.environment = environment;
-        this.runtime = new RuntimeObserver(environment.cri());
+    private volatile boolean areAllPodsKnown;
+    private volatile boolean isStopping;
+
+    public PodWorkers(PodWorkerContext context, PodStatusSink sink) {
+        this.context = context;
+        this.observer = new RuntimeObserver(context.cri());
         this.publisher = new StatusPublisher(sink);
-        this.allocations = new NodeAllocations(environment.allocatableCpuMilli(), environment.allocatableMemoryBytes());
-        this.leftovers = new OrphanedPods(environment.claimedDevices(), environment.volumes(), environment.cgroups());
+        this.allocations = new NodeAllocations(context.allocatableCpuMilli(), context.allocatableMemoryBytes());
+        this.orphanedPods = new OrphanedPods(context.claimedDevices(), context.volumes(), context.cgroups());
+        var pods = new PodAdmitter.NodePods(
+                allocations,
+                () -> workers.values().stream().map(PodWorker::pod).toList(),
+                pod -> worker(pod.getMetadata().getUid()).ifPresent(PodWorker::preempt));
+        this.owner = new PodWorker.Owner(observer, publisher, pods, workers::remove);
+        this.relist = new RuntimeRelist(observer::census, this::onRelist, context.meters());
     }
 
-    /** Starts following the runtime's events. */
+    /** Starts following the runtime. */
     public void start() {
-        threads.add(Thread.ofVirtual().name("runtime-events").start(this::followEvents));
-        threads.add(Thread.ofVirtual().name("runtime-relist").start(this::relist));
+        eventTask.start();
+        relist.start();
     }
 
     /** Sets the pod's desired state. */
-    public void desire(Pod pod) {
-        workers.compute(pod.getMetadata().getUid(), (uid, worker) -> {
+    public void set(Pod pod) {
+        workers.compute(pod.getMetadata().getUid(), (_, worker) -> {
             if (worker != null) {
-                worker.life().desire(pod);
+                worker.set(pod);
                 return worker;
             }
-            return isShuttingDown ? null : begin(new PodWorker(environment, pod, runtime, publisher, nodePods()), pod);
+            return isStopping ? null : started(new PodWorker(context, pod, owner));
         });
     }
 
     /** Signals that the pod's API object was deleted. */
-    public void vanish(Pod pod) {
-        Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
-                .ifPresent(worker -> worker.life().vanish());
+    public void delete(Pod pod) {
+        worker(pod.getMetadata().getUid()).ifPresent(PodWorker::delete);
     }
 
     /** Implements {@link io.kvorum.kubelet.eviction.PodEvictor}. */
     public boolean evict(Pod pod, Duration grace, String message) {
-        return Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
-                .map(worker -> worker.life().evict(grace, message))
+        return worker(pod.getMetadata().getUid())
+                .map(worker -> worker.evict(grace, message))
                 .orElse(false);
     }
 
     /** Stops all pods in priority order, starts no more, and reports their status if the API is reachable. */
     public void shutDown(ShutdownSettings settings) throws InterruptedException {
-        isShuttingDown = true;
-        Map<String, PodWorker> lives = new TreeMap<>();
-        workers.forEach((uid, worker) -> lives.put(uid, worker.life()));
+        isStopping = true;
+        Map<String, PodWorker> running = new TreeMap<>(workers);
         PodShutdown.Stopper stopper = (pod, grace, failsPod) ->
-                requireNonNull(lives.get(pod.getMetadata().getUid())).shutDown(grace, failsPod);
+                requireNonNull(running.get(pod.getMetadata().getUid())).shutDown(grace, failsPod);
         new PodShutdown(new ShutdownOrder(settings), stopper)
-                .run(lives.values().stream().map(PodWorker::pod).toList());
+                .run(running.values().stream().map(PodWorker::pod).toList());
         stopRemainingSandboxes();
         publisher.flush(LAST_STATUS_LIMIT);
     }
@@ -113,84 +133,75 @@ public final class PodWorkers implements AutoCloseable {
      */
     private void stopRemainingSandboxes() {
         try {
-            environment.cri().listPodSandboxes(Map.of()).stream()
+            context.cri().listPodSandboxes(Map.of()).stream()
                     .filter(sandbox -> sandbox.getState() == PodSandboxState.SANDBOX_READY)
-                    .forEach(sandbox -> environment.cri().stopPodSandbox(sandbox.getId()));
+                    .forEach(sandbox -> context.cri().stopPodSandbox(sandbox.getId()));
         } catch (CriException failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to stop the remaining pods");
+            LOG.atWarn().addKeyValue("reason", failure.getMessage()).log("failed to stop the remaining pods");
         }
     }
 
     /** The size of each container's writable layer, by pod UID and container name. */
     public Map<String, Map<String, Long>> layerBytes() {
-        return runtime.layerBytes();
+        return observer.layerBytes();
     }
 
-    /** Signals that all pods of this node are known, so that other pods in the runtime are orphans and are removed. */
-    public void allKnown() {
-        complete = true;
+    /** Signals that all pods of this node are known, so that other pods in the runtime are orphans and are removed. Call it once. */
+    public void markAllPodsKnown() {
+        areAllPodsKnown = true;
         allocations.allCounted();
-        workers.values().forEach(worker -> worker.life().poke());
+        workers.values().forEach(PodWorker::wake);
+        cleanupTask.start();
     }
 
-    private PodAdmitter.NodePods nodePods() {
-        return new PodAdmitter.NodePods(
-                allocations,
-                () -> workers.values().stream()
-                        .map(worker -> worker.life().pod())
-                        .toList(),
-                pod -> Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
-                        .ifPresent(worker -> worker.life().preempt()));
+    private Optional<PodWorker> worker(String uid) {
+        return Optional.ofNullable(workers.get(uid));
     }
 
-    private Worker begin(PodWorker life, Pod pod) {
+    private static PodWorker started(PodWorker worker) {
+        worker.start();
+        return worker;
+    }
+
+    /** Returns the settings of a worker's task. The node does not need it, because one pod must not make a node not Ready. */
+    static BackgroundTask.Builder taskFor(Pod pod) {
         PodRef ref = PodRef.of(pod);
-        Thread thread = threadFor(pod)
-                .name("pod-" + ref.namespace() + "-" + ref.name())
-                .start(() -> {
-                    if (life.live()) {
-                        workers.remove(ref.uid());
-                    }
-                });
-        return new Worker(life, thread);
+        BackgroundTask.Builder builder = BackgroundTask.named("pod-worker")
+                .subject(ref.namespace() + "/" + ref.name())
+                .continuously()
+                .deadline(SYNC_DEADLINE)
+                .backoff(Duration.ofSeconds(1), Duration.ofSeconds(5))
+                .uninterruptible();
+        return needsPlatformThread(pod) ? builder.onPlatformThread() : builder;
     }
 
     /**
-     * Selects a platform thread for a pod whose volumes may be on a file server, and a virtual thread otherwise. The kernel blocks
-     * callers while a file server is unresponsive, and virtual threads would block the few carrier threads and stall the whole process.
+     * Returns true for a pod whose volumes may be on a file server. The kernel blocks callers while a file server is unresponsive,
+     * and virtual threads would block the few carrier threads and stall the whole process.
      */
-    static Thread.Builder threadFor(Pod pod) {
-        boolean needsMore = pod.getSpec().getVolumes().stream()
+    static boolean needsPlatformThread(Pod pod) {
+        return pod.getSpec().getVolumes().stream()
                 .anyMatch(volume -> volume.getHostPath() != null
                         || volume.getNfs() != null
                         || volume.getIscsi() != null
                         || volume.getFc() != null
                         || volume.getCsi() != null
                         || PodClaims.of(pod, volume).isPresent());
-        return needsMore ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
     }
 
     private void followEvents() {
-        while (closing.getCount() > 0) {
-            try {
-                environment.cri().followTasks(this::onTask);
-            } catch (CriException broken) {
-                LOG.atDebug()
-                        .addKeyValue("why", broken.getMessage())
-                        .log("the runtime event stream failed, reconnecting");
-            }
-            if (pause(Duration.ofSeconds(1))) {
-                return;
-            }
-        }
+        var _ = context.cri().version(); // The subscription itself gives no sign of success.
+        eventTask.progressed();
+        eventTask.idle(() -> {
+            context.cri().followTasks(this::onTask);
+            return true;
+        });
     }
 
     private void onTask(TaskNotice notice) {
-        boolean tells = notice.topic().equals("/tasks/exit") || notice.topic().equals("/tasks/oom");
-        if (tells && !notice.isOfExec()) {
-            podOf(notice.containerId())
-                    .flatMap(ref -> Optional.ofNullable(workers.get(ref.uid())))
-                    .ifPresent(worker -> pokeRepeatedly(worker.life()));
+        boolean isExit = notice.topic().equals("/tasks/exit") || notice.topic().equals("/tasks/oom");
+        if (isExit && !notice.isOfExec()) {
+            podOf(notice.containerId()).flatMap(ref -> worker(ref.uid())).ifPresent(PodWorkers::wakeRepeatedly);
         }
     }
 
@@ -198,23 +209,23 @@ public final class PodWorkers implements AutoCloseable {
      * Wakes the pod worker now and several more times, because containerd sends an exit event before its CRI plugin has recorded the
      * exit.
      */
-    private static void pokeRepeatedly(PodWorker life) {
-        life.poke();
-        Thread.ofVirtual().name("runtime-echo").start(() -> {
-            for (int millis : ECHO_MILLIS) {
+    private static void wakeRepeatedly(PodWorker worker) {
+        worker.wake();
+        Threads.start("container-exit", () -> {
+            for (int millis : EXIT_RECHECK_MILLIS) {
                 try {
                     Thread.sleep(millis);
                 } catch (InterruptedException interrupted) {
                     Thread.currentThread().interrupt();
                     return;
                 }
-                life.poke();
+                worker.wake();
             }
         });
     }
 
     private Optional<PodRef> podOf(String id) {
-        CriClient cri = environment.cri();
+        CriClient cri = context.cri();
         try {
             return cri.containerStatus(id)
                     .map(ContainerStatus::getLabelsMap)
@@ -225,48 +236,15 @@ public final class PodWorkers implements AutoCloseable {
         }
     }
 
-    private void relist() {
-        SortedMap<PodRef, String> before = new TreeMap<>(java.util.Comparator.comparing(PodRef::uid));
-        int count = 0;
-        OptionalLong previousStart = OptionalLong.empty();
-        do {
-            long startNanos = System.nanoTime();
-            previousStart.ifPresent(environment.meters().relistIntervals()::observeSince);
-            previousStart = OptionalLong.of(startNanos);
-            try {
-                SortedMap<PodRef, String> now = timedCensus();
-                compare(before, now);
-                before = now;
-                if (complete && count++ % RELISTS_PER_CLEANING == 0) {
-                    cleanLeftovers(now);
-                }
-            } catch (CriException down) {
-                LOG.atDebug().addKeyValue("why", down.getMessage()).log("failed to list the runtime's pods");
-            }
-        } while (!pause(RELIST));
-    }
-
-    private SortedMap<PodRef, String> timedCensus() {
-        long startNanos = System.nanoTime();
-        try {
-            return runtime.census();
-        } finally {
-            environment.meters().relists().observeSince(startNanos);
-        }
-    }
-
-    private void compare(SortedMap<PodRef, String> before, SortedMap<PodRef, String> now) {
-        Stream.concat(before.keySet().stream(), now.keySet().stream())
-                .filter(ref -> !java.util.Objects.equals(before.get(ref), now.get(ref)))
-                .forEach(ref -> Optional.ofNullable(workers.get(ref.uid()))
-                        .ifPresent(worker -> worker.life().poke()));
-        if (complete) {
-            now.keySet().stream().filter(ref -> !workers.containsKey(ref.uid())).forEach(this::endOrphan);
+    private void onRelist(Set<PodRef> all, List<PodRef> changed) {
+        changed.forEach(ref -> worker(ref.uid()).ifPresent(PodWorker::wake));
+        if (areAllPodsKnown) {
+            all.stream().filter(ref -> !workers.containsKey(ref.uid())).forEach(this::terminateOrphan);
         }
     }
 
     /** Terminates a pod that was deleted from the API while the kubelet was down. */
-    private void endOrphan(PodRef ref) {
+    private void terminateOrphan(PodRef ref) {
         LOG.atInfo().addKeyValue("pod", ref.fullName()).log("terminating a pod that is no longer in the API");
         Pod gone = new PodBuilder()
                 .withNewMetadata()
@@ -277,51 +255,47 @@ public final class PodWorkers implements AutoCloseable {
                 .withNewSpec()
                 .endSpec()
                 .build();
-        workers.computeIfAbsent(ref.uid(), uid -> {
-            PodWorker life = new PodWorker(environment, gone, runtime, publisher, nodePods());
-            life.vanish();
-            return begin(life, gone);
+        workers.computeIfAbsent(ref.uid(), _ -> {
+            var worker = new PodWorker(context, gone, owner);
+            worker.delete();
+            return started(worker);
         });
     }
 
     /** Removes the directories and cgroups of pods that neither the API server nor the runtime knows. */
-    private void cleanLeftovers(SortedMap<PodRef, String> census) {
-        Stream.concat(environment.volumes().podUids().stream(), environment.cgroups().podUids().stream())
+    private void cleanUpOrphans() {
+        Set<String> inRuntime =
+                observer.census().keySet().stream().map(PodRef::uid).collect(Collectors.toSet());
+        List<String> uids = Stream.concat(context.volumes().podUids().stream(), context.cgroups().podUids().stream())
                 .distinct()
-                .filter(uid -> !workers.containsKey(uid)
-                        && census.keySet().stream().noneMatch(ref -> ref.uid().equals(uid)))
-                .forEach(this::clean);
-    }
-
-    private void clean(String uid) {
-        try {
-            leftovers.remove(uid);
-        } catch (IOException | UncheckedIOException failure) {
-            LOG.atWarn().addKeyValue("pod", uid).setCause(failure).log("failed to clean up an orphaned pod");
+                .toList();
+        failedCleanups.retainAll(uids);
+        for (String uid : uids) {
+            if (!workers.containsKey(uid) && !inRuntime.contains(uid)) {
+                cleanUp(uid);
+            }
         }
     }
 
-    private boolean pause(Duration time) {
+    private void cleanUp(String uid) {
         try {
-            return closing.await(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return true;
+            orphanedPods.remove(uid);
+        } catch (IOException | RuntimeException failure) { // One pod's failure must not affect the others.
+            if (failedCleanups.add(uid)) {
+                LOG.atWarn().addKeyValue("pod", uid).setCause(failure).log("failed to clean up an orphaned pod");
+            }
         }
     }
 
     /** Stops the workers; containers keep running. */
     @Override
     public void close() {
-        closing.countDown();
-        threads.forEach(Thread::interrupt);
-        workers.values().forEach(worker -> worker.life().leave());
-        workers.values().forEach(worker -> {
-            try {
-                worker.thread().join(Duration.ofSeconds(5));
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        isStopping = true;
+        eventTask.cancel();
+        cleanupTask.cancel();
+        relist.close();
+        workers.values().forEach(PodWorker::stop);
+        workers.values().forEach(PodWorker::awaitStopped);
+        publisher.close();
     }
 }

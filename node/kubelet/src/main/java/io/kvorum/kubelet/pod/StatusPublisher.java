@@ -2,22 +2,24 @@ package io.kvorum.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the latest status of each pod to the API server, one request per pod at a time, and retries until it succeeds. {@link #publish}
  * never blocks. Thread-safe.
  */
-final class StatusPublisher {
-    private static final Logger LOG = LoggerFactory.getLogger(StatusPublisher.class);
-    private static final Duration FIRST_RETRY = Duration.ofMillis(200);
-    private static final Duration LONGEST_RETRY = Duration.ofSeconds(10);
+final class StatusPublisher implements AutoCloseable {
+    private static final Backoff RETRY = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private record Report(Pod pod, PodStatus status, boolean last) {}
 
@@ -27,7 +29,8 @@ final class StatusPublisher {
     /** The last status delivered; removed with the pod. */
     private final Map<String, PodStatus> delivered = new ConcurrentHashMap<>();
 
-    private final Map<String, Thread> senders = new ConcurrentHashMap<>();
+    private final Map<String, Sender> senders = new ConcurrentHashMap<>();
+    private volatile boolean isClosed;
 
     StatusPublisher(PodStatusSink sink) {
         this.sink = sink;
@@ -36,20 +39,20 @@ final class StatusPublisher {
     void publish(Pod pod, PodStatus status) {
         String uid = pod.getMetadata().getUid();
         if (!Objects.equals(delivered.get(uid), status) && !isLast(waiting.get(uid))) {
-            hand(uid, new Report(pod, status, false));
+            enqueue(uid, new Report(pod, status, false));
         }
     }
 
     /** Publishes the status and then deletes the pod's object. */
     void conclude(Pod pod, PodStatus status) {
-        hand(pod.getMetadata().getUid(), new Report(pod, status, true));
+        enqueue(pod.getMetadata().getUid(), new Report(pod, status, true));
     }
 
     /** Waits until the statuses that were published so far are delivered, or the time is up. */
     void flush(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
-        for (Thread sender : senders.values()) {
-            var _ = sender.join(Duration.ofNanos(deadline - System.nanoTime()));
+        for (Sender sender : senders.values()) {
+            var _ = sender.done.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -62,62 +65,73 @@ final class StatusPublisher {
         delivered.remove(uid);
     }
 
-    private void hand(String uid, Report report) {
+    private void enqueue(String uid, Report report) {
         waiting.put(uid, report);
-        senders.computeIfAbsent(
-                uid, each -> Thread.ofVirtual().name("status-" + uid).start(() -> send(uid)));
+        // Unlike computeIfAbsent, compute always waits for a sender that is removing itself.
+        senders.compute(uid, (_, running) -> {
+            if (running != null) {
+                return running;
+            }
+            var sender = new Sender(PodRef.of(report.pod()));
+            sender.task.start();
+            return sender;
+        });
+        if (isClosed) {
+            close();
+        }
     }
 
-    private void send(String uid) {
-        Duration retry = FIRST_RETRY;
-        while (true) {
+    @Override
+    public void close() {
+        isClosed = true;
+        senders.values().forEach(sender -> sender.task.cancel());
+    }
+
+    /** Delivers the reports of one pod, and ends when none is waiting. */
+    private final class Sender {
+        private final String uid;
+        private final PodFailureLog failureLog;
+        private final BackgroundTask task;
+        private final CountDownLatch done = new CountDownLatch(1);
+        private int failures;
+
+        Sender(PodRef pod) {
+            this.uid = pod.uid();
+            this.failureLog = new PodFailureLog(
+                    pod, "failed to update a pod's status, retrying", "updated a pod's status after a failure");
+            this.task = BackgroundTask.named("pod-status")
+                    .subject(pod.namespace() + "/" + pod.name())
+                    .every(() -> RETRY.after(failures))
+                    .build(this::send);
+        }
+
+        private void send() {
             Report report = waiting.get(uid);
-            if (report == null) {
-                senders.remove(uid);
-                // A status submitted just before the removal must not be lost.
-                Report late = waiting.get(uid);
-                if (late != null) {
-                    hand(uid, late);
+            if (report != null) {
+                deliver(report);
+            }
+            if (senders.compute(uid, (_, sender) -> waiting.containsKey(uid) ? sender : null) == null) {
+                task.cancel();
+                done.countDown();
+            }
+        }
+
+        private void deliver(Report report) {
+            try {
+                if (!Objects.equals(delivered.get(uid), report.status())) {
+                    sink.publish(report.pod(), report.status());
+                    delivered.put(uid, report.status());
                 }
-                return;
-            }
-            if (deliver(uid, report)) {
+                if (report.last()) {
+                    sink.delete(report.pod());
+                }
                 waiting.remove(uid, report);
-                retry = FIRST_RETRY;
-            } else if (!sleep(retry)) {
-                return;
-            } else {
-                retry = retry.multipliedBy(2).compareTo(LONGEST_RETRY) > 0 ? LONGEST_RETRY : retry.multipliedBy(2);
+                failures = 0;
+                failureLog.succeeded();
+            } catch (KubernetesClientException failure) {
+                failures++;
+                failureLog.failed(failure);
             }
-        }
-    }
-
-    private boolean deliver(String uid, Report report) {
-        try {
-            if (!Objects.equals(delivered.get(uid), report.status())) {
-                sink.publish(report.pod(), report.status());
-                delivered.put(uid, report.status());
-            }
-            if (report.last()) {
-                sink.delete(report.pod());
-            }
-            return true;
-        } catch (RuntimeException failure) {
-            LOG.atWarn()
-                    .addKeyValue("pod", report.pod().getMetadata().getName())
-                    .addKeyValue("why", failure.getMessage())
-                    .log("failed to update a pod's status, retrying");
-            return false;
-        }
-    }
-
-    private static boolean sleep(Duration time) {
-        try {
-            Thread.sleep(time);
-            return true;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

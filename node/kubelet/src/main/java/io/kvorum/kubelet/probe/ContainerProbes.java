@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.probe;
 
 import io.fabric8.kubernetes.api.model.Probe;
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,15 +37,18 @@ public final class ContainerProbes implements AutoCloseable {
     private static final String READINESS = "readiness";
     private static final String LIVENESS = "liveness";
 
+    private final String podName;
     private final Checks checks;
     private final Checks.Subject subject;
     private final Listener listener;
     private final long startNanos = System.nanoTime();
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<BackgroundTask> tasks = new ArrayList<>();
     private volatile boolean isTerminating;
     private volatile boolean closed;
 
-    public ContainerProbes(Checks checks, Checks.Subject subject, Listener listener) {
+    /** @param podName the pod's namespace and name, for health reports */
+    public ContainerProbes(String podName, Checks checks, Checks.Subject subject, Listener listener) {
+        this.podName = podName;
         this.checks = checks;
         this.subject = subject;
         this.listener = listener;
@@ -105,44 +109,67 @@ public final class ContainerProbes implements AutoCloseable {
 
     private synchronized void spawn(String kind, Probe probe, Verdict verdict) {
         if (!closed) {
-            threads.add(Thread.ofVirtual()
-                    .name(kind + "-" + subject.container().getName())
-                    .start(() -> {
-                        try {
-                            loop(kind, probe, verdict);
-                        } catch (InterruptedException ended) {
-                            Thread.currentThread().interrupt();
-                        }
-                    }));
+            BackgroundTask task = new Prober(kind, probe, verdict).task;
+            tasks.add(task);
+            task.start();
         }
     }
 
-    private void loop(String kind, Probe probe, Verdict verdict) throws InterruptedException {
-        Duration period = Duration.ofSeconds(atLeastOne(probe.getPeriodSeconds(), 10));
-        Duration delay = Duration.ofSeconds(Objects.requireNonNullElse(probe.getInitialDelaySeconds(), 0));
-        ProbeThresholds thresholds = new ProbeThresholds(
-                atLeastOne(probe.getSuccessThreshold(), 1), atLeastOne(probe.getFailureThreshold(), 3));
-        // Upstream runs the first check up to one period after the container's start, so an earlier failure must not
-        // kill the container.
-        boolean ignoresFailure = !kind.equals(READINESS) && delay.isZero();
-        long dueNanos = startNanos + delay.toNanos();
-        while (true) {
-            Thread.sleep(Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime())));
+    /** Runs one probe periodically. Its fields belong to its task's thread. */
+    private final class Prober {
+        private final String kind;
+        private final Probe probe;
+        private final Verdict verdict;
+        private final Duration period;
+        private final ProbeThresholds thresholds;
+        private final BackgroundTask task;
+        private boolean ignoresFailure;
+        private long dueNanos;
+
+        Prober(String kind, Probe probe, Verdict verdict) {
+            this.kind = kind;
+            this.probe = probe;
+            this.verdict = verdict;
+            this.period = Duration.ofSeconds(atLeastOne(probe.getPeriodSeconds(), 10));
+            this.thresholds = new ProbeThresholds(
+                    atLeastOne(probe.getSuccessThreshold(), 1), atLeastOne(probe.getFailureThreshold(), 3));
+            Duration delay = Duration.ofSeconds(Objects.requireNonNullElse(probe.getInitialDelaySeconds(), 0));
+            // Upstream runs the first check up to one period after the container's start, so an earlier failure must
+            // not kill the container.
+            this.ignoresFailure = !kind.equals(READINESS) && delay.isZero();
+            this.dueNanos = startNanos + delay.toNanos();
+            this.task = BackgroundTask.named(kind + "-probe")
+                    .subject(podName + "/" + subject.container().getName())
+                    .after(untilDue())
+                    .every(this::untilDue)
+                    .deadline(Duration.ofMinutes(5).plusSeconds(atLeastOne(probe.getTimeoutSeconds(), 1)))
+                    .backoff(Duration.ofSeconds(1), period)
+                    .build(this::check);
+        }
+
+        private Duration untilDue() {
+            return Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime()));
+        }
+
+        private void check() {
             dueNanos = System.nanoTime() + period.toNanos();
+            if (isOver(kind) || !handle(checks.run(probe, subject))) {
+                task.cancel();
+            }
+        }
+
+        /** Returns false to stop the probe. */
+        private boolean handle(CheckOutcome outcome) {
             if (isOver(kind)) {
-                return;
+                return false;
             }
-            CheckOutcome outcome = checks.run(probe, subject);
-            if (isOver(kind)) {
-                return;
-            }
-            if (outcome.healthy() || !ignoresFailure) {
-                report(kind, outcome);
-                if (thresholds.changesState(outcome) && !verdict.reached(outcome.healthy())) {
-                    return;
-                }
-            }
+            boolean isIgnored = ignoresFailure && !outcome.healthy();
             ignoresFailure = false;
+            if (isIgnored) {
+                return true;
+            }
+            report(kind, outcome);
+            return !thresholds.changesState(outcome) || verdict.reached(outcome.healthy());
         }
     }
 
@@ -174,6 +201,6 @@ public final class ContainerProbes implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        threads.forEach(Thread::interrupt);
+        tasks.forEach(BackgroundTask::cancel);
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.server;
 
 import io.kvorum.http.Exchange;
+import io.kvorum.kubelet.node.ApiOutage;
 import io.kvorum.model.Sha256;
 import io.kvorum.model.SubjectName;
 import java.time.Duration;
@@ -96,8 +97,8 @@ final class KubeletAuth {
             Thread.currentThread().interrupt();
             return otherwise;
         } catch (RuntimeException failure) {
-            LOG.atWarn()
-                    .addKeyValue("why", failure.getMessage())
+            (ApiOutage.isCauseOf(failure) ? LOG.atDebug() : LOG.atWarn())
+                    .addKeyValue("reason", failure.getMessage())
                     .log("failed to authenticate or authorize a kubelet API request");
             return otherwise;
         } finally {

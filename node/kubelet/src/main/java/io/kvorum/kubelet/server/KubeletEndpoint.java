@@ -63,6 +63,7 @@ public final class KubeletEndpoint implements Endpoint {
     private final KubernetesClient client;
     private final CgroupDriver cgroupDriver;
     private final KubeletAuth callers;
+    private final HealthEndpoint health;
     private final InstantSource clock;
 
     /**
@@ -81,7 +82,8 @@ public final class KubeletEndpoint implements Endpoint {
             CsiVolumeStatistics drivers,
             Supplier<SortedMap<String, Boolean>> answeringNodes,
             CgroupDriver cgroupDriver,
-            KubeletMeters meters) {}
+            KubeletMeters meters,
+            HealthEndpoint health) {}
 
     /** @param client authenticates as the node; used to review callers */
     public KubeletEndpoint(
@@ -98,6 +100,7 @@ public final class KubeletEndpoint implements Endpoint {
         this.componentMetrics = new ComponentMetrics(config.identity().productVersion(), client);
         this.cgroupDriver = facts.cgroupDriver();
         this.pods = facts.pods();
+        this.health = facts.health();
         this.client = client;
         this.callers = new KubeletAuth(new ApiReviews(client, config.identity().name()), clock);
         this.clock = clock;
@@ -117,7 +120,7 @@ public final class KubeletEndpoint implements Endpoint {
         List<String> path = List.of(exchange.path().substring(1).split("/"));
         try {
             switch (path.getFirst()) {
-                case "healthz" -> text(exchange, 200, "ok");
+                case "healthz" -> health.handle(exchange);
                 case "pods", "runningpods" -> exchange.respond(200, "application/json", bytes(podList()));
                 case "containerLogs" -> logs(exchange, path);
                 case "logs" -> nodeLogs.serve(exchange);

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.server;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.RequestHead;
+import io.kvorum.model.task.Threads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,7 +136,7 @@ final class StreamProxy {
     }
 
     private static void join(Exchange.Duplex caller, Socket streaming) throws IOException {
-        Thread upward = Thread.ofVirtual().name("stream-up").start(() -> {
+        Thread upward = Threads.start("stream-up", () -> {
             copy(caller.input(), outputOf(streaming));
             try {
                 streaming.shutdownOutput();

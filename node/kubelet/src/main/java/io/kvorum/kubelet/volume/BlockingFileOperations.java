@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.volume;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public final class BlockingFileOperations {
             }
         });
         underWay.put(name, task);
-        Thread.ofPlatform().daemon().name("volume-files").start(task);
+        Threads.startPlatform("volume-files", task);
         return task;
     }
 

@@ -13,6 +13,7 @@ import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.model.task.TaskRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +59,7 @@ public final class LabKubelet {
                         .build())
                 .build();
         KubeletConfig config = config(address, Path.of(arguments[1]));
+        TaskRegistry tasks = TaskRegistry.install();
         NodeRuntime runtime = NodeRuntime.start(new NodeRuntime.Plan(
                 config.paths(),
                 new NodePrograms(Path.of("/nonexistent"), false),
@@ -68,7 +70,7 @@ public final class LabKubelet {
                 new RegistryHosts(Registries.NONE),
                 Path.of("/nonexistent"),
                 () -> {}));
-        Kubelet agent = new Kubelet(config, client, client, runtime, InstantSource.system());
+        Kubelet agent = new Kubelet(config, client, client, runtime, tasks, InstantSource.system());
         agent.start();
         CountDownLatch stopping = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

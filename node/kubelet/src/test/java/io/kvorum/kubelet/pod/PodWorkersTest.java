@@ -27,8 +27,6 @@ class PodWorkersTest {
 
     private static boolean isVirtual(VolumeBuilder volume) {
         Volume built = volume.build();
-        return PodWorkers.threadFor(VolumeFixture.pod(built).build())
-                .unstarted(() -> {})
-                .isVirtual();
+        return !PodWorkers.needsPlatformThread(VolumeFixture.pod(built).build());
     }
 }

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Determines whether one pod should run or terminate, and why. {@link #evict}, {@link #shutDown} and {@link #vanish} are thread-safe;
+ * Determines whether one pod should run or terminate, and why. {@link #evict}, {@link #shutDown} and {@link #delete} are thread-safe;
  * only the pod worker's thread calls the other methods.
  */
 public final class DesiredStateTracker {
@@ -24,8 +24,8 @@ public final class DesiredStateTracker {
     private final PodEvents events;
     private volatile Optional<Shutdown> shutdown = Optional.empty();
     private volatile Optional<Eviction> eviction = Optional.empty();
-    private volatile boolean vanished;
-    private Optional<Instant> vanishedAt = Optional.empty();
+    private volatile boolean isDeleted;
+    private Optional<Instant> deletionSeenAt = Optional.empty();
     private Optional<PodStatusGenerator.Ending> ending = Optional.empty();
 
     public DesiredStateTracker(PodEvents events) {
@@ -34,7 +34,7 @@ public final class DesiredStateTracker {
 
     /** Returns false if the pod is already terminating. */
     public boolean evict(Pod desired, Duration grace, PodStatusGenerator.Ending why) {
-        if (vanished
+        if (isDeleted
                 || eviction.isPresent()
                 || desired.getMetadata().getDeletionTimestamp() != null
                 || PodPhase.isOverInApi(desired)) {
@@ -53,12 +53,12 @@ public final class DesiredStateTracker {
     }
 
     /** Signals that the pod's API object was deleted. */
-    public void vanish() {
-        vanished = true;
+    public void delete() {
+        isDeleted = true;
     }
 
-    public boolean hasVanished() {
-        return vanished;
+    public boolean isDeleted() {
+        return isDeleted;
     }
 
     /** The reason why the kubelet terminated the pod, if it did. */
@@ -85,7 +85,7 @@ public final class DesiredStateTracker {
     }
 
     private DesiredState whileHostRuns(Pod pod, Instant now) {
-        if (vanished || pod.getMetadata().getDeletionTimestamp() != null) {
+        if (isDeleted || pod.getMetadata().getDeletionTimestamp() != null) {
             Duration grace = Optional.ofNullable(pod.getMetadata().getDeletionGracePeriodSeconds())
                     .map(Duration::ofSeconds)
                     .orElseGet(() -> PodPlan.graceOf(pod));
@@ -122,8 +122,8 @@ public final class DesiredStateTracker {
                     Instant.parse(pod.getMetadata().getDeletionTimestamp()).minus(grace);
             return asked.isAfter(now) ? now : asked;
         }
-        Instant since = vanishedAt.orElse(now);
-        vanishedAt = Optional.of(since);
+        Instant since = deletionSeenAt.orElse(now);
+        deletionSeenAt = Optional.of(since);
         return since;
     }
 

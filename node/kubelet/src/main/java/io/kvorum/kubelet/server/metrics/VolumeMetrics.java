@@ -3,6 +3,7 @@ package io.kvorum.kubelet.server.metrics;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.kubelet.csi.VolumeStatistics;
 import io.kvorum.kubelet.csi.VolumeStatistics.Usage;
+import io.kvorum.model.task.Threads;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.math.BigInteger;
@@ -70,7 +71,8 @@ public final class VolumeMetrics {
         return questions
                 .computeIfAbsent(
                         directory,
-                        _ -> CompletableFuture.supplyAsync(() -> answer(directory), Thread::startVirtualThread))
+                        _ -> CompletableFuture.supplyAsync(
+                                () -> answer(directory), work -> Threads.start("volume-usage", work)))
                 .copy()
                 .completeOnTimeout(Optional.empty(), deadline.toMillis(), TimeUnit.MILLISECONDS);
     }

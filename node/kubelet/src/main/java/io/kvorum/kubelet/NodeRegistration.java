@@ -1,0 +1,67 @@
+package io.kvorum.kubelet;
+
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.csi.VolumesInUse;
+import io.kvorum.kubelet.fibrechannel.FibreChannelDisksInUse;
+import io.kvorum.kubelet.iscsi.IscsiDisksInUse;
+import io.kvorum.kubelet.node.NodeHealthCheck;
+import io.kvorum.kubelet.node.NodeStatusReporter;
+import io.kvorum.model.task.TaskRegistry;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The kubelet's component that registers the Node, renews its lease and reports its status. One owner starts and closes it. */
+final class NodeRegistration implements AutoCloseable {
+    private final KubeletConfig config;
+    private final NodeHealthCheck healthCheck;
+    private final NodeStatusReporter statusReporter;
+
+    NodeRegistration(KubeletContext context, TaskRegistry tasks) {
+        this.config = context.config();
+        this.healthCheck = new NodeHealthCheck(
+                context.runtime().cri(),
+                tasks,
+                context.runtime()::isUp,
+                context.pressure()::look,
+                this::volumesInUse,
+                context.devices()::counts);
+        var sources =
+                new NodeStatusReporter.Sources(healthCheck::now, healthCheck::runtimeVersion, context.cachedNode());
+        this.statusReporter = new NodeStatusReporter(
+                config, context.api(), context.events(), context.hostName(), sources, context.clock());
+    }
+
+    void start() {
+        statusReporter.start();
+    }
+
+    /** Blocks until the Node exists with its first status. */
+    void awaitRegistered() throws InterruptedException {
+        statusReporter.awaitRegistered();
+    }
+
+    /** The UID of the most recently registered Node; empty before registration. */
+    String nodeUid() {
+        return statusReporter.nodeUid();
+    }
+
+    /** Reports the node as not Ready from now on. */
+    void reportShutdown() {
+        healthCheck.shutDown();
+        statusReporter.reportSoon();
+    }
+
+    private List<String> volumesInUse() {
+        return Stream.of(
+                        new VolumesInUse(config.paths()).names(),
+                        new IscsiDisksInUse(config.paths()).names(),
+                        new FibreChannelDisksInUse(config.paths()).names())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        statusReporter.close();
+    }
+}

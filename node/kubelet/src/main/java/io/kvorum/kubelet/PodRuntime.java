@@ -1,0 +1,270 @@
+package io.kvorum.kubelet;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.informer.InformerScope;
+import io.kvorum.client.informer.Informers;
+import io.kvorum.kubelet.api.ApiCsiNodePublisher;
+import io.kvorum.kubelet.api.ApiObjects;
+import io.kvorum.kubelet.api.ApiPodEvents;
+import io.kvorum.kubelet.api.ApiPodStatusSink;
+import io.kvorum.kubelet.cgroup.CgroupManager;
+import io.kvorum.kubelet.cgroup.NodeCapacity;
+import io.kvorum.kubelet.cgroup.PodCgroups;
+import io.kvorum.kubelet.cgroup.QosCgroups;
+import io.kvorum.kubelet.claims.DraDrivers;
+import io.kvorum.kubelet.claims.DraManager;
+import io.kvorum.kubelet.config.IsolationSettings;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.config.ReservedResources;
+import io.kvorum.kubelet.config.ShutdownSettings;
+import io.kvorum.kubelet.csi.CsiDrivers;
+import io.kvorum.kubelet.csi.CsiMounter;
+import io.kvorum.kubelet.csi.CsiPluginHandler;
+import io.kvorum.kubelet.csi.CsiVolumeStatistics;
+import io.kvorum.kubelet.csi.PluginRegistry;
+import io.kvorum.kubelet.eviction.EphemeralStorageEviction;
+import io.kvorum.kubelet.image.ImagePulls;
+import io.kvorum.kubelet.image.RuntimeImageVolumes;
+import io.kvorum.kubelet.linux.Cgroups;
+import io.kvorum.kubelet.linux.HostInfo;
+import io.kvorum.kubelet.linux.LinuxMounts;
+import io.kvorum.kubelet.linux.SystemdSlices;
+import io.kvorum.kubelet.manifest.StaticPods;
+import io.kvorum.kubelet.meter.KubeletMeters;
+import io.kvorum.kubelet.pod.PodWorkerContext;
+import io.kvorum.kubelet.pod.PodWorkers;
+import io.kvorum.kubelet.probe.ProbeResults;
+import io.kvorum.kubelet.server.HealthEndpoint;
+import io.kvorum.kubelet.server.KubeletEndpoint;
+import io.kvorum.kubelet.volume.PodVolumes;
+import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.BackgroundTask;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The kubelet's component that runs pods, with their volumes, devices, cgroups and eviction. Static pods need no API server. Nothing is
+ * cleaned up before both the static pods and the API server's pods are known. One owner starts and closes it; any thread may read it or
+ * wait for it.
+ */
+final class PodRuntime implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PodRuntime.class);
+    /** Attaching a volume or starting a driver takes seconds. After this time the pod reports what it is waiting for. */
+    private static final Duration VOLUME_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The CDI spec directories; the second one is cleared at reboot. */
+    private static final List<Path> CDI_DIRECTORIES = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
+
+    private static final Duration MANIFEST_SCAN_INTERVAL = Duration.ofSeconds(2);
+
+    private final KubeletContext context;
+    private final KubeletConfig config;
+    private final NodeRuntime runtime;
+    private final ProbeResults probeResults = new ProbeResults();
+    private final CsiDrivers csiDrivers = new CsiDrivers();
+    private final DraDrivers draDrivers = new DraDrivers();
+    private final CountDownLatch staticPodsKnown = new CountDownLatch(1);
+    private final CountDownLatch running = new CountDownLatch(1);
+    private final ShutdownStack parts = new ShutdownStack();
+    private final BackgroundTask staticPodsTask = BackgroundTask.named("static-pods")
+            .every(MANIFEST_SCAN_INTERVAL)
+            .expecting(KubernetesClientException.class, UncheckedIOException.class)
+            .backoff(MANIFEST_SCAN_INTERVAL, MANIFEST_SCAN_INTERVAL)
+            .neededForPods()
+            .build(this::syncStaticPods);
+    private final KubeletMeters meters;
+    private final CsiVolumeStatistics volumeStatistics;
+    private final Informer<Pod> podInformer;
+    private final PodVolumes volumes;
+    private final StaticPods staticPods;
+    private final PodWorkers workers;
+    private final StartupSequence startup;
+
+    PodRuntime(KubeletContext context, NodeRegistration registration, PodNetworking network) {
+        this.context = context;
+        this.config = context.config();
+        this.runtime = context.runtime();
+        this.meters = KubeletMeters.create(runtime.callMeters());
+        this.volumeStatistics = new CsiVolumeStatistics(config.paths(), csiDrivers);
+        // Services are listed before pods, because they are part of a container's environment.
+        Informers serviceInformers =
+                parts.started("service informer", new Informers(context.api().client()));
+        Informers podInformers = new Informers(context.api().client());
+        this.podInformer = podInformers.of(Pod.class, InformerScope.field("spec.nodeName", context.nodeName()));
+        var objects = new ApiObjects(context.api(), serviceInformers.of(Service.class), context.clock());
+        ImagePulls pulls = imagePulls(objects);
+        this.volumes = podVolumes(objects, pulls);
+        IsolationSettings isolation = config.limits().isolation();
+        var cgroupManager = new CgroupManager(
+                runtime.cgroupDriver(), new Cgroups(), new SystemdSlices(), meters.cgroupOperations());
+        ReservedResources reserved =
+                isolation.enforcesAllocatable() ? config.limits().reserved() : ReservedResources.NOTHING;
+        var qosCgroups = parts.started("QoS cgroups", new QosCgroups(cgroupManager, reserved, NodeCapacity::read));
+        var podCgroups = new PodCgroups(cgroupManager, qosCgroups, isolation, NodeCapacity.read());
+        PodWorkerContext workerContext = workerContext(objects, pulls, podCgroups, network);
+        this.staticPods = new StaticPods(
+                config.paths().staticPods(),
+                context.nodeName(),
+                context.api(),
+                new ApiPodStatusSink(context.api()),
+                new StaticPods.Runner(this::setPod, this::deletePod),
+                context.clock());
+        this.workers = parts.started("pod workers", new PodWorkers(workerContext, staticPods));
+        parts.started("pod informer", podInformers);
+        parts.started("static pods", staticPodsTask);
+        podInformer.onChange(this::onPodChange);
+        PluginRegistry plugins = parts.started("plugin registry", pluginRegistry(registration));
+        var storageEviction = parts.started(
+                "ephemeral storage eviction",
+                new EphemeralStorageEviction(
+                        config.paths(), this::pods, workers::layerBytes, workers::evict, meters.evictions()));
+        var housekeeping = parts.started(
+                "housekeeping",
+                new Housekeeping(config, runtime, context.pressure(), volumeStatistics, context.clock()));
+        this.startup = new StartupSequence("pod-runtime-startup")
+                .then(qosCgroups::start)
+                .then(workers::start)
+                .then(plugins::start)
+                .await(network::awaitConfigured)
+                .await(runtime::awaitImages)
+                .then(staticPodsTask::start)
+                .await(network::awaitRunning)
+                .list(serviceInformers)
+                .list(podInformers)
+                .await(staticPodsKnown::await)
+                .then(workers::markAllPodsKnown)
+                .then(storageEviction::start)
+                .then(() -> housekeeping.start(this::pods, workers::evict, context.events(), meters.evictions()))
+                .then(this::markRunning);
+    }
+
+    void start() {
+        startup.start();
+    }
+
+    /** Returns false on timeout. */
+    boolean awaitRunning(Duration timeout) throws InterruptedException {
+        return running.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Stops all pods, because the host shuts down. */
+    void shutDown(ShutdownSettings settings) throws InterruptedException {
+        workers.shutDown(settings);
+    }
+
+    /** Returns the state that the kubelet API serves. */
+    KubeletEndpoint.NodeFacts facts(Supplier<SortedMap<String, Boolean>> answeringNodes, HealthEndpoint health) {
+        return new KubeletEndpoint.NodeFacts(
+                this::pods,
+                probeResults,
+                volumes.claimDirectories()::all,
+                volumeStatistics,
+                answeringNodes,
+                runtime.cgroupDriver(),
+                meters,
+                health);
+    }
+
+    /** This node's pods from the API server; empty until the first list is complete. */
+    private List<Pod> pods() {
+        return podInformer.isListed() ? podInformer.all() : List.of();
+    }
+
+    private void onPodChange(@Nullable Pod before, @Nullable Pod after) {
+        if (after != null && !StaticPods.isMirror(after)) {
+            setPod(after);
+        } else if (after == null && before != null) {
+            deletePod(before);
+        }
+    }
+
+    private void setPod(Pod pod) {
+        workers.set(pod);
+    }
+
+    private void deletePod(Pod pod) {
+        workers.delete(pod);
+    }
+
+    private void syncStaticPods() {
+        staticPods.scan();
+        staticPodsKnown.countDown();
+        if (running.getCount() == 0) {
+            staticPods.mirror(pods());
+        }
+    }
+
+    private void markRunning() {
+        running.countDown();
+        LOG.atInfo().addKeyValue("node", context.nodeName()).log("the kubelet is running pods");
+    }
+
+    private ImagePulls imagePulls(ApiObjects objects) {
+        var access = new ImagePulls.Access(
+                objects, runtime.registries()::credentialsFor, config.paths().imagePullRecords());
+        return new ImagePulls(
+                runtime.cri(), runtime.spareImages(), access, config.images().pullDeadline(), context.clock());
+    }
+
+    private PodVolumes podVolumes(ApiObjects objects, ImagePulls pulls) {
+        var mounts = new LinuxMounts();
+        var sources = new PodVolumes.Sources(
+                new CsiMounter(config.paths(), objects, csiDrivers, mounts, VOLUME_TIMEOUT),
+                new RuntimeImageVolumes(runtime.cri(), pulls, mounts, VOLUME_TIMEOUT),
+                meters.volumes());
+        return new PodVolumes(config.paths(), objects, sources, mounts, context.clock());
+    }
+
+    private PodWorkerContext workerContext(
+            ApiObjects objects, ImagePulls pulls, PodCgroups cgroups, PodNetworking network) {
+        var host = new HostInfo();
+        return new PodWorkerContext(
+                config,
+                runtime.cri(),
+                objects,
+                pulls,
+                volumes,
+                context.devices(),
+                new DraManager(config.paths(), objects, draDrivers, CDI_DIRECTORIES),
+                network.policies(),
+                cgroups,
+                new ApiPodEvents(context.events()),
+                probeResults,
+                meters,
+                new PodWorkerContext.Machine(
+                        context.hostName(),
+                        host.processors() * 1000L,
+                        host.memoryBytes(),
+                        host.podDiskBytes(config.paths().kubelet()),
+                        host.securityModules()),
+                context.cachedNode(),
+                context.clock());
+    }
+
+    private PluginRegistry pluginRegistry(NodeRegistration registration) {
+        var csiHandler = new CsiPluginHandler(csiDrivers, new ApiCsiNodePublisher(context.api(), context.nodeName()));
+        return new PluginRegistry(
+                config.paths().pluginRegistry(),
+                List.of(csiHandler, draDrivers),
+                registration::nodeUid,
+                context.clock());
+    }
+
+    @Override
+    public void close() {
+        startup.close();
+        parts.close();
+    }
+}
