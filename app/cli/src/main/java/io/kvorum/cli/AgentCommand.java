@@ -53,14 +53,13 @@ final class AgentCommand implements Callable<Integer> {
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
         AgentConfig config = AgentConfigReader.read(settings, LocalHost.read());
         NodeSettings.startLogging(settings, config.isVerbose(), AgentCommand.class);
-        TaskRegistry.install();
-        return run(config);
+        return run(config, TaskRegistry.install());
     }
 
-    private static int run(AgentConfig config) throws InterruptedException {
+    private static int run(AgentConfig config, TaskRegistry tasks) throws InterruptedException {
         try (var signal = new StopSignal();
                 var heap = new HeapSizeController(MappedFilePages::release).start()) {
-            Optional<Agent> started = signal.start(() -> Agent.start(config, signal.asked()));
+            Optional<Agent> started = signal.start(() -> Agent.start(config, tasks, signal.asked()));
             if (started.isPresent()) {
                 serve(started.get(), heap);
             }

@@ -19,6 +19,7 @@ import io.kvorum.membership.node.NodeCredentials;
 import io.kvorum.membership.node.ServerCaDiscovery;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -58,17 +59,19 @@ public final class Agent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration CHECK_DEADLINE = Duration.ofSeconds(1);
     private static final Duration RUNNING_LIMIT = Duration.ofMinutes(2);
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Path PASSWORD_FILE = Path.of("/etc/rancher/node/password");
 
     private final AgentConfig config;
+    private final TaskRegistry taskRegistry;
     private final InstantSource clock = InstantSource.system();
     private final long begun = System.nanoTime();
     private final CountDownLatch asked;
     private final ShutdownStack parts = new ShutdownStack();
 
-    private Agent(AgentConfig config, CountDownLatch asked) {
+    private Agent(AgentConfig config, TaskRegistry taskRegistry, CountDownLatch asked) {
         this.config = config;
+        this.taskRegistry = taskRegistry;
         this.asked = asked;
     }
 
@@ -78,8 +81,8 @@ public final class Agent implements AutoCloseable {
      * @param asked opens when the node must stop, which also cancels waiting for servers
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public static Agent start(AgentConfig config, CountDownLatch asked) {
-        var agent = new Agent(config, asked);
+    public static Agent start(AgentConfig config, TaskRegistry taskRegistry, CountDownLatch asked) {
+        var agent = new Agent(config, taskRegistry, asked);
         try {
             agent.startParts();
             return agent;
@@ -131,8 +134,8 @@ public final class Agent implements AutoCloseable {
                 parts.started("kubelet client", client("kubelet", servers, credentials, credentials.kubelet())),
                 parts.started(
                         "service proxy client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
-        Kubelet agent =
-                parts.started("kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, clock));
+        Kubelet agent = parts.started(
+                "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
         if (settings.sharesImages()) {
             new RegistryMirrorStartup(
@@ -164,7 +167,7 @@ public final class Agent implements AutoCloseable {
     private void awaitReady(Kubelet agent) throws InterruptedException {
         long end = System.nanoTime() + RUNNING_LIMIT.toNanos();
         while (asked.getCount() > 0 && System.nanoTime() < end) {
-            if (agent.awaitRunningPods(LOOK)) {
+            if (agent.awaitRunningPods(POLL_INTERVAL)) {
                 logProgress("the node is ready");
                 return;
             }

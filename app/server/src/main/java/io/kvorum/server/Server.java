@@ -445,7 +445,8 @@ public final class Server implements AutoCloseable {
                         serving.membership().etcdAnnotations(config.node().address())));
         parts.started("DNS service", new DnsService(supervisor, config.network().clusterDns()))
                 .start();
-        Kubelet kubelet = parts.started("kubelet", KubeletStartup.start(config, certificates, clients, runtime, clock));
+        Kubelet kubelet = parts.started(
+                "kubelet", KubeletStartup.start(config, certificates, clients, runtime, taskRegistry, clock));
         parts.started("node shutdown", new NodeShutdown(kubelet));
         if (config.cluster().sharesImages()) {
             new RegistryMirrorStartup(

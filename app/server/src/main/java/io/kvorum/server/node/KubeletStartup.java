@@ -52,7 +52,6 @@ public final class KubeletStartup {
      * @throws OperatorError if the runtime is not available on this host
      */
     public static NodeRuntime startRuntime(Path dataDir, NodeSettings node, PodNetwork network) {
-        var _ = TaskRegistry.install(); // A task finds the registry only when it starts.
         NodePaths paths = NodePaths.under(dataDir);
         NodePrograms programs = programs(node.prefersBundledPrograms());
         new Prerequisites(Path.of("/"), programs).logProblems();
@@ -112,6 +111,7 @@ public final class KubeletStartup {
             ServerCertificates certificates,
             Clients clients,
             NodeRuntime runtime,
+            TaskRegistry tasks,
             InstantSource clock)
             throws InterruptedException {
         ClusterNetwork network = config.network();
@@ -138,18 +138,20 @@ public final class KubeletStartup {
                         keys),
                 clients,
                 runtime,
+                tasks,
                 clock);
     }
 
     /** @throws OperatorError if this host does not meet a node's requirements */
-    public static Kubelet start(NodeSetup setup, Clients clients, NodeRuntime runtime, InstantSource clock)
+    public static Kubelet start(
+            NodeSetup setup, Clients clients, NodeRuntime runtime, TaskRegistry tasks, InstantSource clock)
             throws InterruptedException {
         var kubelet = new Kubelet(
                 agentConfig(setup, NodePaths.under(setup.dataDir())),
                 clients.node(),
                 clients.proxy(),
                 runtime,
-                TaskRegistry.install(),
+                tasks,
                 clock);
         try {
             kubelet.start();

@@ -17,6 +17,10 @@ public final class HealthEndpoint implements Endpoint {
         this.tasks = tasks;
     }
 
+    TaskRegistry tasks() {
+        return tasks;
+    }
+
     @Override
     public void handle(Exchange exchange) throws IOException {
         List<TaskHealth> broken = tasks.broken();

@@ -5,7 +5,10 @@ import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.probe.ProbeResults;
+import io.kvorum.model.task.TaskHealth;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -37,11 +40,12 @@ public final class KubeletMetrics {
     }
 
     /** Returns {@code /metrics} in the Prometheus text format. */
-    public String text(OperationMetrics operations, ComponentMetrics component) {
+    public String text(OperationMetrics operations, ComponentMetrics component, List<TaskHealth> tasks) {
         MetricsText text = new MetricsText().add("kubelet_node_name", labels("node", node.name()), 1);
         containers(text);
         volumes.addTo(text);
         otherNodes(text);
+        backgroundTasks(text, tasks);
         operations.addTo(text);
         component.addTo(text);
         return text.toString();
@@ -52,6 +56,17 @@ public final class KubeletMetrics {
         answeringNodes
                 .get()
                 .forEach((name, answers) -> text.add("kvorum_node_answers", labels("node", name), answers ? 1 : 0));
+    }
+
+    /** A task's subject is not a label, because subjects are unbounded. */
+    static void backgroundTasks(MetricsText text, List<TaskHealth> tasks) {
+        Map<SortedMap<String, String>, Integer> counts = new LinkedHashMap<>();
+        for (TaskHealth task : tasks) {
+            SortedMap<String, String> labels = labels("task", task.name());
+            labels.put("state", task.state().name().toLowerCase(Locale.ROOT));
+            counts.merge(labels, 1, Integer::sum);
+        }
+        counts.forEach((labels, count) -> text.add("kvorum_background_tasks", labels, count));
     }
 
     private void containers(MetricsText text) {

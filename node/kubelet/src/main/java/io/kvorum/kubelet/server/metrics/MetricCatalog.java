@@ -56,6 +56,9 @@ final class MetricCatalog {
                 counter(
                         "kubelet_server_expiration_renew_errors",
                         "Failed attempts to renew the kubelet's serving certificate."),
+                gauge(
+                        "kvorum_background_tasks",
+                        "Background tasks of the process, by name and state: healthy, retrying, failed or hung."),
                 gauge("kvorum_node_answers", "1 if another node with Service endpoints responds to this node."),
                 counter("prober_probe_total", "Probes run, by container, type and result."));
     }

@@ -7,7 +7,10 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.probe.ProbeResults.Result;
+import io.kvorum.model.task.TaskHealth;
+import io.kvorum.model.task.TaskHealth.State;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,24 @@ class KubeletMetricsTest {
             results.count(new Result(POD, "nginx", "liveness", false));
             assertThat(metrics.probes()).isEmpty();
         }
+    }
+
+    @Test
+    void backgroundTasksAreCountedWithoutTheirSubjects() {
+        MetricsText text = new MetricsText();
+
+        KubeletMetrics.backgroundTasks(
+                text, List.of(worker("a", State.HEALTHY), worker("b", State.HUNG), worker("c", State.HEALTHY)));
+
+        assertThat(text.toString()).endsWith("""
+                # TYPE kvorum_background_tasks gauge
+                kvorum_background_tasks{state="healthy",task="pod-worker"} 2
+                kvorum_background_tasks{state="hung",task="pod-worker"} 1
+                """);
+    }
+
+    private static TaskHealth worker(String pod, State state) {
+        return new TaskHealth("pod-worker", pod, state, Duration.ZERO, "", Optional.empty(), Optional.empty(), false);
     }
 
     @Test
