@@ -158,8 +158,13 @@ public final class ImagePulls {
         pulls.put(request, new Pull.Running(failures));
         whenDone.began("Pulling image \"" + request.image() + "\"");
         Threads.start("pull-" + request.image(), () -> {
-            pulls.put(request, pull(pod, request.image(), present, failures));
-            whenDone.ended();
+            Pull result = null;
+            try {
+                result = pull(pod, request.image(), present, failures);
+            } finally {
+                pulls.put(request, result != null ? result : failed(request.image(), "internal error", failures));
+                whenDone.ended();
+            }
         });
         return new ImagePullResult.Underway();
     }

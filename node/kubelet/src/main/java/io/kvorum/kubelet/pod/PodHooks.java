@@ -52,15 +52,21 @@ final class PodHooks {
         }
         String name = subject.container().getName();
         Threads.start("poststart-" + name, () -> {
-            if (succeeds(pod, hook.get(), subject, Optional.empty())) {
-                news.about(subject.containerId(), name, old -> {
-                    then.run();
-                    return old.withBeginning(false);
-                });
-            } else {
-                environment.events().warning(pod, Optional.of(name), "FailedPostStartHook", "PostStartHook failed");
-                ContainerRecord.Failure failure = new ContainerRecord.Failure("FailedPostStartHook", Optional.empty());
-                news.about(subject.containerId(), name, old -> old.withFailure(failure));
+            boolean hasSucceeded = false;
+            try {
+                hasSucceeded = succeeds(pod, hook.get(), subject, Optional.empty());
+            } finally {
+                if (hasSucceeded) {
+                    news.about(subject.containerId(), name, old -> {
+                        then.run();
+                        return old.withBeginning(false);
+                    });
+                } else {
+                    environment.events().warning(pod, Optional.of(name), "FailedPostStartHook", "PostStartHook failed");
+                    ContainerRecord.Failure failure =
+                            new ContainerRecord.Failure("FailedPostStartHook", Optional.empty());
+                    news.about(subject.containerId(), name, old -> old.withFailure(failure));
+                }
             }
         });
         return true;
