@@ -62,7 +62,7 @@ public final class EtcdServer implements AutoCloseable {
                 new RequestAuthorizer(store.accounts()::state, store.accounts()::userOf, store.leases()::keysOf);
         port.start(
                 Stream.of(
-                                new KvService(store, headers, gate, port.calls()),
+                                new KvService(store, headers, gate),
                                 new WatchService(served, headers, gate, config, watches),
                                 new LeaseService(store, headers, gate, random),
                                 new ClusterService(store, headers, gate, random),

@@ -111,7 +111,7 @@ public final class EtcdShim implements AutoCloseable {
                 behind, HttpEndpoints.of(store, calls, leader, watches, config.version()), calls, leader);
         List<ServerServiceDefinition> services =
                 new ArrayList<>(new SingleMemberServices(store, headers, config.version()).all());
-        services.add(new StoreKvService(source.store(), headers, port.calls()).bindService());
+        services.add(new StoreKvService(source.store(), headers).bindService());
         services.add(new WatchService(store, headers, RequestAuthorizer.open(), behind, watches).bindService());
         port.start(services, new MigrationTrigger(changeOver));
         return port;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that puts with slow commits block no thread. */
+/** Tests that puts with slow commits block no other call. */
 class WaitingPutsTest {
     private static final int MANY = 1000;
 

@@ -29,6 +29,7 @@ import io.kvorum.engine.watch.WatchHub;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.Threads;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.KeyPage;
@@ -60,7 +61,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -75,22 +75,22 @@ public final class EmbeddedStore implements Store {
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
     private final Waiters waiters;
     private final AppliedIndex appliedIndex;
-    private final ReadBarrierBatcher readRounds;
-    private final WatchHub hub;
+    private final ReadBarrierBatcher readBarrierBatcher;
+    private final WatchHub watchHub;
     private final Committer committer;
     private final Sweeper sweeper;
     private final Applier applier;
     private final Proposer proposer;
     private final Quota quota;
     private final Reads reads;
-    private final LeaseExpiry leaseClock;
+    private final LeaseExpiry leaseExpiry;
     private final AutoCompactor autoCompactor;
     private final Leases leases;
-    private final Maintenance upkeep;
+    private final Maintenance maintenance;
     private final SpaceMaintenance spaceMaintenance;
     private final Members members;
     private final LearnerPromoter learnerPromoter;
-    private final CorruptionCheck historyCheck;
+    private final CorruptionCheck corruptionCheck;
     private final ClusterVersion clusterVersion;
     private final Accounts accounts;
     private final Scrubber scrubber;
@@ -104,8 +104,8 @@ public final class EmbeddedStore implements Store {
         quorum = new Quorum(clock);
         waiters = new Waiters(config.maxWaitingRequests(), config.maxWaitingBytes(), config.requestDeadline());
         appliedIndex = new AppliedIndex(currentReplica.get().applied().index());
-        readRounds = new ReadBarrierBatcher(log, appliedIndex, quorum, config.requestDeadline());
-        hub = new WatchHub(config.historyBytes(), currentReplica::get, health);
+        readBarrierBatcher = new ReadBarrierBatcher(log, appliedIndex, quorum, config.requestDeadline());
+        watchHub = new WatchHub(config.historyBytes(), currentReplica::get, health);
         committer = new Committer(currentReplica, health, waiters, flushes, this::failed);
         sweeper = new Sweeper(currentReplica, committer);
         clusterVersion = new ClusterVersion(
@@ -115,8 +115,10 @@ public final class EmbeddedStore implements Store {
         proposer = new Proposer(config, log, clock, new Proposer.Parts(health, waiters, quorum, clusterVersion));
         quota = new Quota(config.quotaBytes(), currentReplica, proposer, log.self());
         reads = new Reads(
-                new Reads.Parts(currentReplica, health, quota, readRounds), config.requestDeadline(), this::damaged);
-        leaseClock = new LeaseExpiry(
+                new Reads.Parts(currentReplica, health, quota, readBarrierBatcher),
+                config.requestDeadline(),
+                this::damaged);
+        leaseExpiry = new LeaseExpiry(
                 nanoTime,
                 log.electionTimeout(),
                 new LeaseExpiry.Parts(this::leasesNow, this::expire, this::checkpoint));
@@ -126,27 +128,27 @@ public final class EmbeddedStore implements Store {
                 new Applier.Parts(
                         waiters,
                         committer,
-                        hub,
+                        watchHub,
                         appliedIndex,
                         health,
                         quorum,
                         leadershipListeners,
                         sweeper,
-                        leaseClock,
+                        leaseExpiry,
                         tokens,
                         quota));
-        leases = new Leases(proposer, leaseClock, currentReplica, quota, this::stillLeads, log);
-        upkeep = new Maintenance(currentReplica, proposer, log, config);
-        spaceMaintenance =
-                new SpaceMaintenance(log, upkeep, new ReplicaFile(currentReplica, upkeep, this::trouble), nanoTime);
+        leases = new Leases(proposer, leaseExpiry, currentReplica, quota, this::stillLeads, log);
+        maintenance = new Maintenance(currentReplica, proposer, log, config);
+        spaceMaintenance = new SpaceMaintenance(
+                log, maintenance, new ReplicaFile(currentReplica, maintenance, this::trouble), nanoTime);
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
-        historyCheck = new CorruptionCheck(log, upkeep);
+        corruptionCheck = new CorruptionCheck(log, maintenance);
         log.answerWith(question -> ClusterVersion.answer(question)
                 .or(() -> spaceMaintenance.defragmenter().answer(question))
                 .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))
-                .orElseGet(() -> historyCheck.answer(question)));
+                .orElseGet(() -> corruptionCheck.answer(question)));
         accounts = new Accounts(currentReplica, proposer, tokens);
         autoCompactor = new AutoCompactor(
                 config.autoCompaction(),
@@ -154,10 +156,10 @@ public final class EmbeddedStore implements Store {
                 () -> currentReplica.get().newest(),
                 nanoTime);
         scrubber = new Scrubber(currentReplica, Scrubber.Pauses.DEFAULT);
-        leadershipListeners.listen(leaseClock::leadership);
+        leadershipListeners.listen(leaseExpiry::leadership);
         leadershipListeners.listen(autoCompactor::leadership);
         leadershipListeners.listen(learnerPromoter::leadership);
-        leadershipListeners.listen(historyCheck::leadership);
+        leadershipListeners.listen(corruptionCheck::leadership);
     }
 
     /**
@@ -198,7 +200,7 @@ public final class EmbeddedStore implements Store {
     private void damaged(BackendException.Corrupt damage) {
         health.stop(String.valueOf(damage.getMessage()));
         if (isDamaged.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("damaged-store").start(() -> {
+            Threads.start("damaged-store", () -> {
                 applier.failed("the database is damaged", damage);
                 log.close();
             });
@@ -270,7 +272,7 @@ public final class EmbeddedStore implements Store {
 
     /** Returns true if no other member had become the leader when this call started. */
     private boolean stillLeads(Fence fence) {
-        readRounds.await();
+        readBarrierBatcher.await();
         // the log sees a leader change before this store does
         return log.leadership().isSelf() && fence.equals(leadershipListeners.fence());
     }
@@ -311,11 +313,11 @@ public final class EmbeddedStore implements Store {
     }
 
     /** Runs a transaction only if users and roles have not changed since the caller was authorized. */
-    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, AuthCheck allowance) {
-        return transact(txn, null, allowance);
+    public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, AuthCheck authCheck) {
+        return transact(txn, null, authCheck);
     }
 
-    private Revisioned<OperationResult.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, AuthCheck allowance) {
+    private Revisioned<OperationResult.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, AuthCheck authCheck) {
         if (fence == null && TxnWrites.areNone(txn)) {
             return answer(reads.read(
                     Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
@@ -328,7 +330,7 @@ public final class EmbeddedStore implements Store {
                 .run(
                         txn,
                         bounded ->
-                                answered(proposer.propose(allowance.of(new Command.Transact(bounded, rules)), fence)));
+                                answered(proposer.propose(authCheck.of(new Command.Transact(bounded, rules)), fence)));
     }
 
     /**
@@ -355,30 +357,14 @@ public final class EmbeddedStore implements Store {
         throw new IllegalStateException("unexpected result of a transaction: " + applied.outcome());
     }
 
-    /**
-     * Runs a put without blocking. The future completes, possibly with a {@link StoreException}, on a thread of the log, which must not
-     * be blocked.
-     *
-     * @return empty if the put would have to wait; use {@link #txn} then
-     * @throws StoreException if the put is rejected immediately
-     */
-    public Optional<CompletableFuture<Revisioned<OperationResult.OfTxn>>> putWithoutWaiting(Operation.Put put) {
-        if (quota.isFull()) {
-            return Optional.empty();
-        }
-        Operation.Txn txn = new Operation.Txn(List.of(), List.of(put), List.of());
-        return Optional.of(
-                proposer.proposeWithoutWaiting(new Command.Transact(txn)).thenApply(EmbeddedStore::answered));
-    }
-
     @Override
     public void compact(Revision revision) {
         compact(revision, AuthCheck.ANYONE);
     }
 
     /** Compacts only if users and roles have not changed since the caller was authorized. */
-    public void compact(Revision revision, AuthCheck allowance) {
-        proposer.propose(allowance.of(new Command.Compact(revision)), null);
+    public void compact(Revision revision, AuthCheck authCheck) {
+        proposer.propose(authCheck.of(new Command.Compact(revision)), null);
     }
 
     /** Like {@link #compact}, but waits until the compacted history is deleted from disk or the deadline passes. */
@@ -386,9 +372,9 @@ public final class EmbeddedStore implements Store {
         compactPhysically(revision, AuthCheck.ANYONE);
     }
 
-    /** Like {@link #compactPhysically(Revision)}, with an authorization check as in {@link #compact(Revision, Allowance)}. */
-    public void compactPhysically(Revision revision, AuthCheck allowance) {
-        compact(revision, allowance);
+    /** Like {@link #compactPhysically(Revision)}, with an authorization check as in {@link #compact(Revision, AuthCheck)}. */
+    public void compactPhysically(Revision revision, AuthCheck authCheck) {
+        compact(revision, authCheck);
         sweeper.awaitIdle(config.requestDeadline());
     }
 
@@ -401,7 +387,7 @@ public final class EmbeddedStore implements Store {
      * members if no majority agrees.
      */
     public List<MemberId> checkHistories() {
-        return historyCheck.check();
+        return corruptionCheck.check();
     }
 
     /** The reason why this member stopped serving; empty while it serves. */
@@ -418,7 +404,7 @@ public final class EmbeddedStore implements Store {
     }
 
     public Maintenance upkeep() {
-        return upkeep;
+        return maintenance;
     }
 
     public SpaceMaintenance spaceMaintenance() {
@@ -477,12 +463,12 @@ public final class EmbeddedStore implements Store {
     @Override
     public WatchStream watch(WatchRequest request) {
         rejectUnwatchable(request);
-        return new SingleWatch(hub, request);
+        return new SingleWatch(watchHub, request);
     }
 
     /** Creates a group of watches that one thread reads. */
     public <T> WatchGroup<T> watches() {
-        return new WatchGroup<>(hub, this::rejectUnwatchable);
+        return new WatchGroup<>(watchHub, this::rejectUnwatchable);
     }
 
     private void rejectUnwatchable(WatchRequest request) {
@@ -496,14 +482,14 @@ public final class EmbeddedStore implements Store {
     @Override
     public Revision readBarrier() {
         health.rejectReadsIfStopped();
-        readRounds.await();
+        readBarrierBatcher.await();
         return currentReplica.get().newest();
     }
 
     @Override
     public Revision readBarrier(Duration timeout) {
         health.rejectReadsIfStopped();
-        readRounds.await(timeout, () -> leaderlessSince().isPresent());
+        readBarrierBatcher.await(timeout, () -> leaderlessSince().isPresent());
         return currentReplica.get().newest();
     }
 
@@ -568,15 +554,15 @@ public final class EmbeddedStore implements Store {
     public void close() {
         spaceMaintenance.close();
         health.stop("it is closed");
-        leaseClock.close();
+        leaseExpiry.close();
         autoCompactor.close();
         learnerPromoter.close();
-        historyCheck.close();
+        corruptionCheck.close();
         clusterVersion.close();
         scrubber.close();
         waiters.loseAll("the store is closed");
         appliedIndex.stop();
-        hub.stop();
+        watchHub.stop();
         log.close();
         leadershipListeners.close();
         sweeper.close();

@@ -92,10 +92,11 @@ public class CommitTest {
     }
 
     @Test
-    void asyncPutCompletesAfterCommit() {
+    void putReturnsItsRevisionAfterCommit() {
         try (TestStore script = open("a")) {
             log.hold();
             CompletableFuture<Revisioned<OperationResult.OfTxn>> put = begin(script);
+            await(() -> log.held() == 1);
             assertThat(put).isNotDone();
 
             log.release();
@@ -107,7 +108,7 @@ public class CommitTest {
     }
 
     @Test
-    void asyncPutFailsLikeABlockingPut() {
+    void putFailsWithoutALeaderOrACommit() {
         EngineConfig config = EngineConfig.in(directory).withRequestDeadline(Duration.ofMillis(50));
         try (TestStore script = TestStore.on(config, log)) {
             log.reject(new Proposal.Rejection.NoLeader());
@@ -127,7 +128,8 @@ public class CommitTest {
 
     private static CompletableFuture<Revisioned<OperationResult.OfTxn>> begin(TestStore script) {
         Operation.Put put = new Operation.Put(Key.of("a"), Bytes.utf8("1"));
-        return script.store().putWithoutWaiting(put).orElseThrow();
+        var txn = new Operation.Txn(List.of(), List.of(put), List.of());
+        return CompletableFuture.supplyAsync(() -> script.store().txn(txn), Thread::startVirtualThread);
     }
 
     @Test

@@ -37,11 +37,6 @@ public final class RequestAuthorizer {
         return new RequestAuthorizer(() -> nobody, token -> Optional.empty(), lease -> List.of());
     }
 
-    /** Returns true if authentication is disabled. */
-    public boolean isOpen() {
-        return !state.get().isEnabled();
-    }
-
     /** Authenticates the current caller. */
     public Pass pass() {
         AuthState now = state.get();

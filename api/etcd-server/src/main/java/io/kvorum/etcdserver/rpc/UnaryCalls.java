@@ -4,8 +4,6 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvorum.store.StoreException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Completes a unary gRPC call with its response or error. Thread-safe. */
@@ -23,31 +21,6 @@ public final class UnaryCalls {
         }
         caller.onNext(answer);
         caller.onCompleted();
-    }
-
-    /** Responds asynchronously, without blocking the calling thread. */
-    public static <T> void answerLater(StreamObserver<T> caller, Supplier<CompletableFuture<T>> work) {
-        outliveCaller(caller);
-        CompletableFuture<T> begun;
-        try {
-            begun = work.get();
-        } catch (RuntimeException e) {
-            caller.onError(ErrorTranslator.answer(e));
-            return;
-        }
-        var _ = begun.whenComplete((answer, failure) -> {
-            if (failure == null) {
-                caller.onNext(answer);
-                caller.onCompleted();
-            } else {
-                caller.onError(ErrorTranslator.answer(cause(failure)));
-            }
-        });
-    }
-
-    private static RuntimeException cause(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
 
     /**

@@ -11,7 +11,6 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
-import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.request.AuthCheck;
@@ -25,20 +24,14 @@ import io.kvorum.store.Consistency;
 import io.kvorum.store.Revisioned;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
-/** etcd's KV service. Thread-safe; calls other than {@link #put} block. */
+/** etcd's KV service. Thread-safe; calls block. */
 public final class KvService extends KVGrpc.KVImplBase {
     private final EmbeddedStore store;
     private final ResponseHeaders headers;
     private final RequestAuthorizer gate;
-    private final Executor waiting;
 
-    /** @param waiting the executor for puts that block */
-    public KvService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate, Executor waiting) {
-        this.waiting = waiting;
+    public KvService(EmbeddedStore store, ResponseHeaders headers, RequestAuthorizer gate) {
         this.store = store;
         this.headers = headers;
         this.gate = gate;
@@ -55,23 +48,14 @@ public final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    /** Runs on a network thread without blocking it: handing a put to another thread costs a fifth more CPU time. */
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-        UnaryCalls.answerLater(caller, () -> {
-            Operation.Put put = KvRequests.put(request);
-            Optional<CompletableFuture<Revisioned<OperationResult.OfTxn>>> begun =
-                    gate.isOpen() ? store.putWithoutWaiting(put) : Optional.empty();
-            return begun.orElseGet(() -> CompletableFuture.supplyAsync(
-                            () -> run(alone(put)), Context.currentContextExecutor(waiting)))
-                    .thenApply(this::putAnswer);
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.put(request)));
+            OperationResult.OfPut put =
+                    (OperationResult.OfPut) answered.answer().answers().getFirst();
+            return new KvResponses(headers.at(answered.revision()), true).put(put);
         });
-    }
-
-    private PutResponse putAnswer(Revisioned<OperationResult.OfTxn> answered) {
-        OperationResult.OfPut put =
-                (OperationResult.OfPut) answered.answer().answers().getFirst();
-        return new KvResponses(headers.at(answered.revision()), true).put(put);
     }
 
     @Override

@@ -23,21 +23,16 @@ import io.kvorum.store.Revisioned;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** etcd's KV service on any store, without users and leases. Thread-safe; calls other than {@link #put} block. */
+/** etcd's KV service on any store, without users and leases. Thread-safe; calls block. */
 public final class StoreKvService extends KVGrpc.KVImplBase {
     private final Store store;
     private final ResponseHeaders headers;
-    private final Executor waiting;
 
-    /** @param waiting the executor for puts, which arrive on a network thread */
-    public StoreKvService(Store store, ResponseHeaders headers, Executor waiting) {
+    public StoreKvService(Store store, ResponseHeaders headers) {
         this.store = store;
         this.headers = headers;
-        this.waiting = waiting;
     }
 
     @Override
@@ -51,15 +46,11 @@ public final class StoreKvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-        UnaryCalls.answerLater(
-                caller,
-                () -> CompletableFuture.supplyAsync(
-                        () -> {
-                            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.put(request)));
-                            return new KvResponses(headers.at(answered.revision()), true).put((OperationResult.OfPut)
-                                    answered.answer().answers().getFirst());
-                        },
-                        waiting));
+        UnaryCalls.answer(caller, () -> {
+            Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.put(request)));
+            return new KvResponses(headers.at(answered.revision()), true)
+                    .put((OperationResult.OfPut) answered.answer().answers().getFirst());
+        });
     }
 
     @Override

@@ -1,11 +1,7 @@
 package io.kvorum.etcdserver.transport;
 
-import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.HandlerRegistry;
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -21,6 +17,7 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.PlainHttpServer;
 import io.kvorum.http.Tls;
+import io.kvorum.model.task.Threads;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
@@ -34,7 +31,6 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -68,8 +64,7 @@ public final class ClientListener implements AutoCloseable {
     private final LeaderMonitor leader;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             LOOPS, new DefaultThreadFactory("etcd-net", true), NioIoHandler.newFactory());
-    private final ExecutorService calls = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("etcd-call").factory());
+    private final ExecutorService calls = Executors.newThreadPerTaskExecutor(Threads.virtual("etcd-call"));
     private final ByteBufAllocator buffers = buffers();
     private @Nullable Server server;
     private @Nullable PlainHttpServer healthListener;
@@ -79,11 +74,6 @@ public final class ClientListener implements AutoCloseable {
         this.pages = pages;
         this.callMetrics = callMetrics;
         this.leader = leader;
-    }
-
-    /** Returns the executor for blocking calls. */
-    public Executor calls() {
-        return calls;
     }
 
     /**
@@ -119,13 +109,7 @@ public final class ClientListener implements AutoCloseable {
                 .workerEventLoopGroup(loops)
                 .channelType(NioServerSocketChannel.class)
                 .withChildOption(ChannelOption.ALLOCATOR, buffers)
-                .directExecutor()
-                .callExecutor(new ServerCallExecutorSupplier() {
-                    @Override
-                    public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-                        return KVGrpc.getPutMethod().equals(call.getMethodDescriptor()) ? null : calls;
-                    }
-                })
+                .executor(calls)
                 .maxInboundMessageSize(config.maxRequestBytes() + GRPC_OVERHEAD_BYTES)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .flowControlWindow(1 << 20)

@@ -13,9 +13,7 @@ import io.kvorum.raft.Proposal;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -43,32 +41,15 @@ public final class Proposer {
      * @throws StoreException if the command was rejected or its outcome is unknown
      */
     public Applied propose(Command command, @Nullable Fence fence) {
-        Duration deadline = config.requestDeadline();
+
         try (Waiters.Waiter waiter = enter(command, fence)) {
-            ProposalResult result = waiter.await().orElseThrow(() -> timedOut(deadline));
+            ProposalResult result = waiter.await()
+                    .orElseThrow(() -> failed(new StoreException.TimedOut("a write", config.requestDeadline())));
             return judged(result, fence);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException.OutcomeUnknown("interrupted while waiting");
         }
-    }
-
-    /**
-     * Proposes a command without blocking. The future completes, possibly with a {@link StoreException}, on a thread of the Raft log;
-     * callbacks must not block that thread.
-     *
-     * @throws StoreException if the command is rejected immediately
-     */
-    public CompletableFuture<Applied> proposeWithoutWaiting(Command command) {
-        Duration deadline = config.requestDeadline();
-        Waiters.Waiter waiter = enter(command, null);
-        return waiter.result().handle((result, late) -> {
-            waiter.close();
-            if (late != null) {
-                throw timedOut(deadline);
-            }
-            return judged(result, null);
-        });
     }
 
     /** The number of proposals that the log did not commit, or whose outcome is unknown. */
@@ -79,10 +60,6 @@ public final class Proposer {
     private StoreException failed(StoreException failure) {
         failures.increment();
         return failure;
-    }
-
-    private StoreException timedOut(Duration deadline) {
-        return failed(new StoreException.TimedOut("a write", deadline));
     }
 
     /** Returns a waiter, which the caller must close once it has the result. */

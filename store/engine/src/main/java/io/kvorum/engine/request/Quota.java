@@ -1,6 +1,7 @@
 package io.kvorum.engine.request;
 
 import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.model.task.Threads;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.mvcc.Command;
 import io.kvorum.raft.MemberId;
@@ -29,10 +30,6 @@ public final class Quota {
         this.self = self;
     }
 
-    public boolean isFull() {
-        return currentReplica.get().sizeInUseBytes() >= quotaBytes;
-    }
-
     /** @throws StoreException.Full if the quota is exceeded; the alarm is then raised */
     public void rejectWhenFull() {
         long used = currentReplica.get().sizeInUseBytes();
@@ -50,7 +47,7 @@ public final class Quota {
         if (currentReplica.get().sizeInUseBytes() < quotaBytes || isAlarmOn() || !raising.compareAndSet(false, true)) {
             return;
         }
-        Thread.ofVirtual().name("quota-alarm").start(() -> {
+        Threads.start("quota-alarm", () -> {
             try {
                 proposer.propose(new Command.ChangeAlarm(new Alarm(self.value(), Alarm.Kind.NO_SPACE), true), null);
                 logger.atError()

@@ -13,9 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,7 +24,6 @@ public final class Waiters {
     private final AtomicLong lastNumber = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicBoolean expiring = new AtomicBoolean();
     private final LazyTimer timer = new LazyTimer();
     private final int maxWaiting;
     private final long maxBytes;
@@ -82,33 +79,11 @@ public final class Waiters {
         waiting.values().forEach(waiter -> waiter.result.complete(new ProposalResult.Lost(reason)));
     }
 
-    /** Checks all waiters periodically, because a timer for each would wake a thread twice per write. */
-    private void expireSoon() {
-        if (expiring.compareAndSet(false, true)) {
-            CompletableFuture.delayedExecutor(timeout.toNanos() / 10, TimeUnit.NANOSECONDS)
-                    .execute(this::expire);
-        }
-    }
-
-    private void expire() {
-        expiring.set(false);
-        boolean more = false;
-        for (Waiter waiter : waiting.values()) {
-            more |= waiter.expire();
-        }
-        if (more) {
-            expireSoon();
-        }
-    }
-
     /** One waiting request and its entry. */
     public final class Waiter implements Proposal, AutoCloseable {
         private final long number;
         private final Bytes entry;
         private final CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-        private final long begunNanos = System.nanoTime();
-        /** True if a thread blocks on this waiter and enforces the timeout itself. */
-        private volatile boolean hasThread = true;
 
         private Waiter(long number, Bytes entry) {
             this.number = number;
@@ -134,21 +109,6 @@ public final class Waiters {
             } catch (ExecutionException e) {
                 throw new IllegalStateException("a result future must not complete exceptionally", e);
             }
-        }
-
-        /** Completes with a {@link TimeoutException} at the timeout, or up to 10% later. */
-        CompletableFuture<ProposalResult> result() {
-            hasThread = false;
-            expireSoon();
-            return result;
-        }
-
-        /** Times out an overdue asynchronous waiter. Returns true if it must be checked again later. */
-        private boolean expire() {
-            if (!hasThread && System.nanoTime() - begunNanos > timeout.toNanos()) {
-                result.completeExceptionally(new TimeoutException());
-            }
-            return !hasThread && !result.isDone();
         }
 
         @Override
