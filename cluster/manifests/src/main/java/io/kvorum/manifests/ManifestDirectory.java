@@ -149,7 +149,7 @@ final class ManifestDirectory {
 
     /** @param path a current or former file of this server, or a file of another server */
     boolean isLeftOut(Path path) {
-        Path own = path.startsWith(directory) ? directory.relativize(path) : path.getFileName();
+        Path own = path.startsWith(directory) ? directory.relativize(path) : Path.of(fileName(path));
         Path parent = own.getParent();
         return leftOut.contains(baseName(path))
                 || (parent != null

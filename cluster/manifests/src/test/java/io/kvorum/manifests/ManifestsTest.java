@@ -3,9 +3,11 @@ package io.kvorum.manifests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -309,6 +311,7 @@ class ManifestsTest {
         Files.writeString(other.resolve("shop.yaml"), settings("a", "1"));
         start(other);
         await(() -> told.contains("applied shop"));
+        awaitLaterChangeTime(other.resolve("shop.yaml"));
         start();
         write("shop.yaml", settings("a", "2"));
         await(() -> cluster.value("a").equals("2"));
@@ -347,6 +350,16 @@ class ManifestsTest {
     }
 
     @Test
+    void anAddonWithAnUnusableSourceDoesNotBlockOtherManifests() throws IOException {
+        cluster.objects.put(ADDON.formatted("odd"), new Addon("odd", "/", "", List.of(), null, null).toObject());
+        write("shop.yaml", settings("a", "1"));
+
+        start();
+
+        await(() -> cluster.value("a").equals("1"));
+    }
+
+    @Test
     void objectsOfADisabledFileAreDeleted() throws IOException {
         write("packed/inner.yaml", settings("a", "1"));
         write("own.yaml", settings("b", "1"));
@@ -369,6 +382,18 @@ class ManifestsTest {
         Path file = directory().resolve(name);
         Files.createDirectories(file.getParent());
         Files.move(Files.writeString(place.resolve("new"), text), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Waits until a new file is newer than this one. The kernel gives all changes within one timer tick the same ctime. */
+    private void awaitLaterChangeTime(Path file) {
+        await(() -> {
+            try {
+                var now = (FileTime) Files.getAttribute(Files.writeString(place.resolve("clock"), "x"), "unix:ctime");
+                return now.compareTo((FileTime) Files.getAttribute(file, "unix:ctime")) > 0;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     private static void await(BooleanSupplier condition) {
