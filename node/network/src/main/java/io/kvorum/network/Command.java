@@ -1,5 +1,6 @@
 package io.kvorum.network;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ public record Command(List<String> words, String input, Duration deadline) {
         Process process = start();
         var output = new CommandOutput(process.getInputStream());
         var errors = new CommandOutput(process.getErrorStream());
-        Thread.ofVirtual().name("command-input").start(() -> write(process.getOutputStream()));
+        Threads.start("command-input", () -> write(process.getOutputStream()));
         try {
             if (!process.waitFor(deadline)) {
                 kill(process);

@@ -1,5 +1,6 @@
 package io.kvorum.network;
 
+import io.kvorum.model.task.Threads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,7 @@ final class CommandOutput {
     private final Thread reader;
 
     CommandOutput(InputStream stream) {
-        this.reader = Thread.ofVirtual().name("command-output").start(() -> read(stream));
+        this.reader = Threads.start("command-output", () -> read(stream));
     }
 
     private void read(InputStream stream) {

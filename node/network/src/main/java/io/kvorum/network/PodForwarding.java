@@ -1,11 +1,8 @@
 package io.kvorum.network;
 
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the forwarding of pod traffic: sysctls, masquerading of traffic that leaves the cluster, and host firewall rules. Restores
@@ -13,8 +10,7 @@ import org.slf4j.LoggerFactory;
  * restarts.
  */
 public final class PodForwarding implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PodForwarding.class);
-    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(20);
     private static final String TABLE = "kvorum-pods";
 
@@ -29,50 +25,43 @@ public final class PodForwarding implements AutoCloseable {
     private final Masquerading masquerading;
     private final KernelSettings settings = KernelSettings.forwarding();
     private final HostFirewall firewall;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     private boolean isMasqueradingSet;
-    private String lastFailure = "";
 
     /** @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16} */
     public PodForwarding(String clusterCidr, Masquerading masquerading) {
         this.clusterCidr = clusterCidr;
         this.masquerading = masquerading;
         this.firewall = new HostFirewall(clusterCidr);
+        this.task = BackgroundTask.named("pod-forwarding")
+                .after(CHECK_INTERVAL)
+                .every(CHECK_INTERVAL)
+                .backoff(Duration.ofSeconds(1), CHECK_INTERVAL)
+                .expecting(NetworkUpdateFailed.class)
+                .uninterruptible()
+                .build(this::ensure);
     }
 
     /** Returns after the first attempt to apply everything, and keeps checking in the background. */
     public void start() {
-        ensure();
-        Thread.ofVirtual().name("pod-forwarding").start(this::keep);
-    }
-
-    private void keep() {
         try {
-            while (!closing.await(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-                ensure();
-            }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
+            ensure();
+        } catch (NetworkUpdateFailed failure) {
+            task.wake(); // The task retries and reports it.
         }
+        task.start();
     }
 
-    private void ensure() {
+    private void ensure() throws NetworkUpdateFailed {
         settings.ensure();
         try {
             masquerade();
             firewall.ensure();
-            lastFailure = "";
         } catch (CommandFailed failure) {
-            String why = String.valueOf(failure.getMessage());
-            if (!why.equals(lastFailure)) {
-                lastFailure = why;
-                LOG.atError()
-                        .addKeyValue("why", why)
-                        .addKeyValue(
-                                "remedy",
-                                "configure the firewall to accept traffic forwarded from and to " + clusterCidr)
-                        .log("failed to set the forwarding rules for pods, retrying");
-            }
+            throw new NetworkUpdateFailed(
+                    "failed to set the forwarding rules for pods (configure the firewall to accept traffic forwarded from and to %s)"
+                            .formatted(clusterCidr),
+                    failure);
         }
     }
 
@@ -104,6 +93,6 @@ public final class PodForwarding implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.network.dns;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ public final class ClusterDns implements AutoCloseable {
     private final DnsConfig config;
     private final Responder responder;
     private final CustomDnsWatch custom;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     private @Nullable DnsServer server;
 
     /** @param client may read the ConfigMap {@code coredns-custom}; cluster names resolve without it */
@@ -67,6 +66,11 @@ public final class ClusterDns implements AutoCloseable {
                         random),
                 custom,
                 random);
+        this.task = BackgroundTask.named("dns-start")
+                .untilSuccess()
+                .backoff(Duration.ofSeconds(1), RETRY)
+                .expecting(IOException.class)
+                .build(this::listen);
     }
 
     private static Name domain(String text) {
@@ -80,24 +84,16 @@ public final class ClusterDns implements AutoCloseable {
     /** Starts listening. If the port is in use, retries in the background. */
     public void start() throws InterruptedException {
         custom.start();
-        if (!tryToListen()) {
-            Thread.ofVirtual().name("dns-start").start(this::keepTrying);
-        }
-    }
-
-    private void keepTrying() {
         try {
-            while (!closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS) && !tryToListen()) {
-                LOG.atDebug().log("cluster DNS is waiting for its port");
-            }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
+            listen();
+        } catch (IOException failure) {
+            task.start(); // The task retries and reports it.
         }
     }
 
-    private synchronized boolean tryToListen() {
-        if (closing.getCount() == 0) {
-            return true;
+    private synchronized void listen() throws IOException {
+        if (task.isClosed()) {
+            return;
         }
         try {
             giveAddress();
@@ -106,13 +102,11 @@ public final class ClusterDns implements AutoCloseable {
                     .addKeyValue("address", config.listen())
                     .addKeyValue("service", config.serviceAddress())
                     .log("cluster DNS is listening");
-            return true;
         } catch (IOException | CommandFailed failure) {
-            LOG.atError()
-                    .addKeyValue("address", config.listen())
-                    .addKeyValue("why", failure.getMessage())
-                    .log("cluster DNS failed to listen, retrying; check which process uses the port");
-            return false;
+            throw new IOException(
+                    "cluster DNS failed to listen on %s: %s; check which process uses the port"
+                            .formatted(config.listen(), failure.getMessage()),
+                    failure);
         }
     }
 
@@ -136,7 +130,7 @@ public final class ClusterDns implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
         custom.close();
         synchronized (this) {
             if (server != null) {

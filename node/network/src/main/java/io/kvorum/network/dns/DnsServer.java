@@ -1,5 +1,8 @@
 package io.kvorum.network.dns;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
+import io.kvorum.network.ConnectionAcceptor;
 import io.kvorum.network.dns.Responder.Transport;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -32,29 +35,38 @@ final class DnsServer implements AutoCloseable {
     private static final int LARGEST_QUESTION = 4096;
 
     private final Responder responder;
-    private final DatagramSocket datagrams;
-    private final ServerSocket connections;
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("dns-", 0).factory());
+    private final InetSocketAddress address;
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("dns-query"));
     private final Semaphore questionSpace = new Semaphore(MAX_QUESTIONS);
     private final Semaphore connectionSpace = new Semaphore(MAX_CONNECTIONS);
+    /** Used only by the receiver. */
+    private final byte[] buffer = new byte[LARGEST_QUESTION];
+
+    private final BackgroundTask receiver;
+    private final ConnectionAcceptor acceptor;
+    /** Replaced under this object's lock. */
+    private volatile DatagramSocket datagrams;
 
     private DnsServer(Responder responder, DatagramSocket datagrams, ServerSocket connections) {
         this.responder = responder;
         this.datagrams = datagrams;
-        this.connections = connections;
+        this.address = (InetSocketAddress) datagrams.getLocalSocketAddress();
+        this.receiver = BackgroundTask.named("dns-udp")
+                .continuously()
+                .expecting(IOException.class)
+                .build(this::receive);
+        this.acceptor = new ConnectionAcceptor("dns-tcp", connections, this::accept);
+        receiver.start();
     }
 
     /** Listens on this address over UDP and TCP. Port 0 selects a free UDP port and uses the same one for TCP. */
     static DnsServer open(InetSocketAddress address, Responder responder) throws IOException {
-        DatagramSocket datagrams = new DatagramSocket(address);
+        DatagramSocket datagrams = bind(address);
         try {
-            ServerSocket connections = new ServerSocket();
-            connections.setReuseAddress(true);
-            connections.bind(new InetSocketAddress(address.getAddress(), datagrams.getLocalPort()));
-            var server = new DnsServer(responder, datagrams, connections);
-            server.begin();
-            return server;
+            return new DnsServer(
+                    responder,
+                    datagrams,
+                    ConnectionAcceptor.bind(new InetSocketAddress(address.getAddress(), datagrams.getLocalPort())));
         } catch (IOException taken) {
             datagrams.close();
             throw taken;
@@ -62,33 +74,37 @@ final class DnsServer implements AutoCloseable {
     }
 
     InetSocketAddress address() {
-        return (InetSocketAddress) datagrams.getLocalSocketAddress();
+        return address;
     }
 
-    private void begin() {
+    private static DatagramSocket bind(InetSocketAddress address) throws IOException {
+        var datagrams = new DatagramSocket(address);
         try {
             datagrams.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
         } catch (IOException rejected) {
             LOG.atDebug().log("failed to set the DNS socket's receive buffer size");
         }
-        threads.execute(this::receive);
-        threads.execute(this::accept);
+        return datagrams;
     }
 
-    private void receive() {
-        byte[] buffer = new byte[LARGEST_QUESTION];
-        while (!datagrams.isClosed()) {
-            var packet = new DatagramPacket(buffer, buffer.length);
-            try {
-                datagrams.receive(packet);
-            } catch (IOException failure) {
-                LOG.atDebug().setCause(failure).log("failed to receive a DNS query");
-                continue;
-            }
-            byte[] question = Arrays.copyOf(packet.getData(), packet.getLength());
-            if (questionSpace.tryAcquire()) {
-                execute(questionSpace, () -> answer(question, packet));
-            }
+    /** Returns the UDP socket, and binds a new one if a failure has closed it. */
+    synchronized DatagramSocket datagrams() throws IOException {
+        if (datagrams.isClosed() && !receiver.isClosed()) {
+            datagrams = bind(address);
+        }
+        return datagrams;
+    }
+
+    private void receive() throws IOException {
+        DatagramSocket socket = datagrams();
+        var packet = new DatagramPacket(buffer, buffer.length);
+        receiver.progressed();
+        byte[] question = receiver.idle(() -> {
+            socket.receive(packet);
+            return Arrays.copyOf(buffer, packet.getLength());
+        });
+        if (questionSpace.tryAcquire()) {
+            execute(questionSpace, () -> answer(question, packet));
         }
     }
 
@@ -114,18 +130,11 @@ final class DnsServer implements AutoCloseable {
         });
     }
 
-    private void accept() {
-        while (!connections.isClosed()) {
-            try {
-                Socket socket = connections.accept();
-                if (connectionSpace.tryAcquire()) {
-                    execute(connectionSpace, () -> converse(socket));
-                } else {
-                    socket.close();
-                }
-            } catch (IOException failure) {
-                LOG.atDebug().setCause(failure).log("failed to accept a DNS connection");
-            }
+    private void accept(Socket socket) {
+        if (connectionSpace.tryAcquire()) {
+            execute(connectionSpace, () -> converse(socket));
+        } else {
+            abort(socket);
         }
     }
 
@@ -180,12 +189,11 @@ final class DnsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        datagrams.close();
-        try {
-            connections.close();
-        } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("failed to close the DNS TCP listener");
+        receiver.close();
+        synchronized (this) {
+            datagrams.close();
         }
+        acceptor.close();
         threads.shutdownNow();
     }
 }

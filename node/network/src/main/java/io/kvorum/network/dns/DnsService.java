@@ -5,62 +5,43 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the Service {@code kube-dns}, which reserves the cluster DNS address and which tools look for. One instance per server retries
- * on a virtual thread until the Service exists.
+ * in the background until the Service exists.
  */
 public final class DnsService implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DnsService.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final String NAMESPACE = "kube-system";
     private static final String NAME = "kube-dns";
 
     private final KubernetesClient client;
     private final String address;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     /** @param address such as {@code 10.43.0.10} */
     public DnsService(KubernetesClient client, String address) {
         this.client = client;
         this.address = address;
+        this.task = BackgroundTask.named("dns-service")
+                .untilSuccess()
+                .backoff(RETRY, RETRY)
+                .expecting(KubernetesClientException.class)
+                .uninterruptible()
+                .build(this::ensure);
     }
 
     public void start() {
-        Thread.ofVirtual().name("dns-service").start(this::run);
+        task.start();
     }
 
-    private void run() {
-        try {
-            while (!ensure() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.atDebug().log("failed to create the cluster DNS Service, retrying");
-            }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Creates the Service if it does not exist. Returns true once it exists. */
-    boolean ensure() {
-        try {
-            var services = client.services().inNamespace(NAMESPACE);
-            if (services.withName(NAME).get() == null) {
-                services.resource(service()).create();
-            }
-            return true;
-        } catch (KubernetesClientException failure) {
-            if (failure.getCode() == 422) {
-                LOG.atWarn()
-                        .addKeyValue("address", address)
-                        .addKeyValue("why", failure.getMessage())
-                        .log("the API server rejected the cluster DNS Service");
-            }
-            return false;
+    /** Creates the Service if it does not exist. */
+    private void ensure() {
+        var services = client.services().inNamespace(NAMESPACE);
+        if (services.withName(NAME).get() == null) {
+            services.resource(service()).create();
         }
     }
 
@@ -94,6 +75,6 @@ public final class DnsService implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ final class Forwarder {
     private final AnswerCache cache;
     private final UpstreamExchange exchange;
     private final Semaphore space = new Semaphore(MAX_AT_ONCE);
+    private final AtomicBoolean isOverloaded = new AtomicBoolean();
     /**
      * The time since which each server has been unresponsive. In practice the map is bounded by the number of servers in resolv.conf; it
      * is cleared if it grows beyond that number.
@@ -57,11 +59,21 @@ final class Forwarder {
             return known;
         }
         if (!space.tryAcquire()) {
-            LOG.atWarn().addKeyValue("most", MAX_AT_ONCE).log("too many queries are waiting for upstream name servers");
+            if (!isOverloaded.getAndSet(true)) {
+                LOG.atWarn()
+                        .addKeyValue("count", MAX_AT_ONCE)
+                        .log("too many queries are waiting for upstream name servers");
+            }
             return Optional.empty();
         }
         try {
-            return ask(query, transport);
+            Optional<Message> response = ask(query, transport);
+            if (response.isPresent()
+                    && space.availablePermits() > MAX_AT_ONCE / 2
+                    && isOverloaded.compareAndSet(true, false)) {
+                LOG.atInfo().log("the upstream name servers are responding in time again");
+            }
+            return response;
         } finally {
             space.release();
         }

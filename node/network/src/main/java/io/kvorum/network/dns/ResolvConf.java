@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class ResolvConf {
     private static final Logger LOG = LoggerFactory.getLogger(ResolvConf.class);
     private static final int DNS_PORT = 53;
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final Path file;
     private final Predicate<InetAddress> ourselves;
@@ -27,6 +28,7 @@ final class ResolvConf {
 
     private Instant looked = Instant.MIN;
     private FileTime read = FileTime.fromMillis(-1);
+    private @Nullable List<String> serverLines;
     private List<InetSocketAddress> servers = List.of();
 
     ResolvConf(Path file, Predicate<InetAddress> ourselves, InstantSource clock) {
@@ -37,7 +39,7 @@ final class ResolvConf {
 
     synchronized List<InetSocketAddress> servers() {
         Instant now = clock.instant();
-        if (looked.equals(Instant.MIN) || Duration.between(looked, now).abs().compareTo(LOOK) >= 0) {
+        if (looked.equals(Instant.MIN) || Duration.between(looked, now).abs().compareTo(CHECK_INTERVAL) >= 0) {
             looked = now;
             look();
         }
@@ -48,8 +50,15 @@ final class ResolvConf {
         try {
             FileTime changed = Files.getLastModifiedTime(file);
             if (!changed.equals(read)) {
-                servers = parse(Files.readAllLines(file));
+                List<String> lines = Files.readAllLines(file).stream()
+                        .filter(line -> line.strip().startsWith("nameserver"))
+                        .toList();
                 read = changed;
+                if (lines.equals(serverLines)) {
+                    return; // DHCP clients rewrite the file at each renewal.
+                }
+                serverLines = lines;
+                servers = parse(lines);
                 LOG.atInfo()
                         .addKeyValue("file", file)
                         .addKeyValue("servers", servers)

@@ -5,14 +5,14 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.NetworkUpdateFailed;
+import io.kvorum.network.PendingChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +40,13 @@ public final class NodeOverlay implements AutoCloseable {
     private final OverlayConfig config;
     private final Supplier<List<Node>> nodes;
     private final Consumer<String> annotate;
-    /** Coalesces pending changes. */
-    private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
+    private final PendingChanges changes = new PendingChanges();
 
     private OverlayLinks links;
-    private volatile boolean closed;
-    private Thread worker = Thread.currentThread();
+    /** The peers of the last successful update. Unlike the state of {@code links}, they survive a renewal. */
+    private SortedMap<String, Peer> routedPeers = new TreeMap<>();
+
+    private final BackgroundTask task;
 
     /**
      * @param informers must be allowed to read all Nodes
@@ -70,6 +71,12 @@ public final class NodeOverlay implements AutoCloseable {
         this.nodes = nodes;
         this.annotate = annotate;
         this.links = new OverlayLinks(config);
+        this.task = BackgroundTask.named("node-overlay")
+                .continuously()
+                .backoff(Duration.ofSeconds(1), RETRY)
+                .expecting(NetworkUpdateFailed.class)
+                .neededForPods()
+                .build(this::syncOnChange);
     }
 
     private static Informer<Node> nodeInformer(Informers informers) {
@@ -85,53 +92,40 @@ public final class NodeOverlay implements AutoCloseable {
     }
 
     public void start() {
-        changed.offer(true);
-        worker = Thread.ofVirtual().name("node-overlay").start(this::follow);
+        task.start();
     }
 
     /** Signals that nodes may have been added, removed or changed. */
     void look() {
-        changed.offer(true);
+        changes.signal();
     }
 
-    private void follow() {
-        try {
-            while (!closed) {
-                if (changed.poll(RENEWAL.toMillis(), TimeUnit.MILLISECONDS) == null) {
-                    links = new OverlayLinks(config);
-                }
-                Thread.sleep(GATHER);
-                changed.clear();
-                List<Node> all = nodes.get();
-                if (apply(all)) {
-                    Thread.sleep(PAUSE_PER_NODE.multipliedBy(all.size()));
-                } else {
-                    Thread.sleep(RETRY);
-                    changed.offer(true);
-                }
-            }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
+    private void syncOnChange() throws InterruptedException, NetworkUpdateFailed {
+        if (!changes.await(task, RENEWAL)) {
+            links = new OverlayLinks(config);
         }
-    }
-
-    private boolean apply(List<Node> all) {
+        changes.gather(GATHER);
+        List<Node> all = nodes.get();
         try {
-            for (Node node : all) {
-                if (isOwn(node)) {
-                    if (node.getSpec() == null || node.getSpec().getPodCIDR() == null) {
-                        return true; // Its pod CIDR will arrive with a Node update.
-                    }
-                    announce(node, links.ensureDevice(node.getSpec().getPodCIDR()));
-                    links.connect(peers(all));
-                    return true;
-                }
-            }
-            return true;
+            all.stream().filter(this::isOwn).findFirst().ifPresent(own -> apply(own, all));
         } catch (RuntimeException failure) {
             links = new OverlayLinks(config); // The next attempt replaces the whole state.
-            LOG.atError().setCause(failure).log("failed to set routes to other nodes, retrying");
-            return false;
+            throw new NetworkUpdateFailed("failed to set routes to other nodes", failure);
+        }
+        changes.applied();
+        Thread.sleep(PAUSE_PER_NODE.multipliedBy(all.size()));
+    }
+
+    private void apply(Node own, List<Node> all) {
+        if (own.getSpec() == null || own.getSpec().getPodCIDR() == null) {
+            return; // Its pod CIDR will arrive with a Node update.
+        }
+        announce(own, links.ensureDevice(own.getSpec().getPodCIDR()));
+        SortedMap<String, Peer> peers = peers(all);
+        links.connect(peers);
+        if (!peers.equals(routedPeers)) {
+            routedPeers = peers;
+            LOG.atInfo().addKeyValue("count", peers.size()).log("updated the routes to other nodes");
         }
     }
 
@@ -151,7 +145,6 @@ public final class NodeOverlay implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        worker.interrupt();
+        task.close();
     }
 }

@@ -53,9 +53,6 @@ final class OverlayLinks {
             run(List.of("bridge", "-force", "-batch", "-"), routes.forwardingBatch());
             run(List.of("ip", "-force", "-batch", "-"), routes.routeBatch());
         }
-        if (!peers.equals(connected)) {
-            LOG.atInfo().addKeyValue("nodes", peers.size()).log("updated the routes to other nodes");
-        }
         connected = new TreeMap<>(peers);
     }
 

@@ -9,11 +9,14 @@ import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.LabelSelectors;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.BudgetWarnings;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
+import io.kvorum.network.NetworkUpdateFailed;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftTables;
+import io.kvorum.network.PendingChanges;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import io.kvorum.network.policy.StartingPods.Starting;
@@ -24,8 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -49,7 +50,7 @@ public final class NetworkPolicies implements AutoCloseable {
      */
     private static final int REST = 4;
 
-    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration LIST_DEADLINE = Duration.ofSeconds(30);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
@@ -74,17 +75,15 @@ public final class NetworkPolicies implements AutoCloseable {
     private final String nodeName;
     private final BudgetWarnings warnings;
     private final StartingPods starting = new StartingPods();
-    /** Coalesces pending changes. */
-    private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
+    private final PendingChanges changes = new PendingChanges();
 
     /** The rules in the kernel; null if unknown. */
     private @Nullable NftRuleset loaded;
 
-    private @Nullable Peers peers;
+    private volatile @Nullable Peers peers;
     private @Nullable List<String> rejection;
-    private String lastFailure = "";
-    private volatile boolean closed;
-    private Thread worker = Thread.currentThread();
+    private long gatherMillis = SHORTEST_GATHER_MILLIS;
+    private final BackgroundTask task;
 
     public NetworkPolicies(Informers informers, KubernetesClient client, String nodeName, EventRecorder events) {
         this.warnings = new BudgetWarnings(
@@ -94,11 +93,16 @@ public final class NetworkPolicies implements AutoCloseable {
                         .formatted(RuleBudget.PER_POD, RuleBudget.PER_NAMESPACE));
         this.policies = informers.of(NetworkPolicy.class).onChange((before, after) -> {
             if (before == null || after == null || !before.getSpec().equals(after.getSpec())) {
-                changed.offer(true);
+                changes.signal();
             }
         });
         this.client = client;
         this.nodeName = nodeName;
+        this.task = BackgroundTask.named("network-policies")
+                .continuously()
+                .backoff(RETRY, RETRY)
+                .expecting(NetworkUpdateFailed.class)
+                .build(this::syncOnChange);
     }
 
     /** Removes the rules of an earlier run when network policies are disabled. */
@@ -114,8 +118,7 @@ public final class NetworkPolicies implements AutoCloseable {
     }
 
     public void start() {
-        changed.offer(true);
-        worker = Thread.ofVirtual().name("network-policies").start(this::follow);
+        task.start();
     }
 
     /**
@@ -136,7 +139,7 @@ public final class NetworkPolicies implements AutoCloseable {
         // Add the pod last, so that any ruleset that includes the pod also includes the policies that select the pod.
         Starting own = starting.add(pod.getMetadata().getUid(), seen.get(), isSelected);
         if (isSelected && own.inForce().getCount() > 0) {
-            changed.offer(true);
+            changes.signal();
             await(own, pod.getMetadata().getName());
         }
     }
@@ -155,34 +158,17 @@ public final class NetworkPolicies implements AutoCloseable {
     /** Signals that the pod was removed from this node. */
     public void forget(String podUid) {
         starting.forget(podUid);
-        changed.offer(true); // The API server may have reported its deletion earlier.
+        changes.signal(); // The API server may have reported its deletion earlier.
     }
 
-    private void follow() {
-        try {
-            long gatherMillis = SHORTEST_GATHER_MILLIS;
-            while (!closed) {
-                if (changed.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS) != null || isRemoved()) {
-                    Thread.sleep(gatherMillis);
-                    changed.clear();
-                    long begin = System.nanoTime();
-                    boolean isApplied = apply();
-                    gatherMillis = Math.clamp(
-                            REST * (System.nanoTime() - begin) / 1_000_000,
-                            SHORTEST_GATHER_MILLIS,
-                            LONGEST_GATHER_MILLIS);
-                    if (!isApplied) {
-                        Thread.sleep(RETRY);
-                        changed.offer(true);
-                    }
-                }
-            }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        } finally {
-            if (peers != null) {
-                peers.informers().close();
-            }
+    private void syncOnChange() throws InterruptedException, NetworkUpdateFailed {
+        if (changes.await(task, CHECK_INTERVAL) || isRemoved()) {
+            changes.gather(Duration.ofMillis(gatherMillis));
+            long begin = System.nanoTime();
+            apply();
+            changes.applied();
+            gatherMillis = Math.clamp(
+                    REST * (System.nanoTime() - begin) / 1_000_000, SHORTEST_GATHER_MILLIS, LONGEST_GATHER_MILLIS);
         }
     }
 
@@ -195,49 +181,31 @@ public final class NetworkPolicies implements AutoCloseable {
         return true;
     }
 
-    private boolean apply() throws InterruptedException {
+    private void apply() throws InterruptedException, NetworkUpdateFailed {
         List<Starting> waiting = starting.all();
         try {
-            Optional<NftRuleset> wanted = wanted(waiting);
-            if (wanted.isEmpty()) {
-                return false;
-            }
-            load(loaded == null ? wanted.get().whole() : wanted.get().changeFrom(loaded));
-            loaded = wanted.get();
-            lastFailure = "";
+            NftRuleset wanted = wanted(waiting);
+            load(loaded == null ? wanted.whole() : wanted.changeFrom(loaded));
+            loaded = wanted;
             waiting.forEach(each -> each.inForce().countDown());
-            return true;
         } catch (RuntimeException failure) {
             loaded = null; // The next attempt replaces the whole table.
-            tell(failure);
-            return false;
+            throw new NetworkUpdateFailed(
+                    "failed to load the network policy rules, so new pods that a policy selects do not start "
+                            + "(--disable-network-policy turns policies off)",
+                    failure);
         }
     }
 
-    /** Logs a failure once, because a missing kernel module is a lasting problem. */
-    private void tell(RuntimeException failure) {
-        String why = String.valueOf(failure.getMessage());
-        if (!why.equals(lastFailure)) {
-            LOG.atError()
-                    .addKeyValue("meanwhile", "new pods that a policy selects do not start")
-                    .addKeyValue(
-                            "remedy", "start the servers with --disable-network-policy to run without network policies")
-                    .setCause(failure)
-                    .log("failed to load the network policy rules, retrying");
-        }
-        lastFailure = why;
-    }
-
-    /** Computes the desired rules. Returns empty while pods and namespaces cannot be listed; the loaded rules then stay unchanged. */
-    private Optional<NftRuleset> wanted(List<Starting> waiting) throws InterruptedException {
+    /** Computes the desired rules. Throws while pods and namespaces cannot be listed; the loaded rules then stay unchanged. */
+    private NftRuleset wanted(List<Starting> waiting) throws InterruptedException, NetworkUpdateFailed {
         List<NetworkPolicy> all = policies.all();
         if (all.isEmpty()) {
-            return Optional.of(PolicyTable.NONE);
+            return PolicyTable.NONE;
         }
         Peers known = peers();
         if (!known.informers().start(LIST_DEADLINE)) {
-            LOG.atWarn().log("failed to list pods and namespaces for network policies, retrying");
-            return Optional.empty();
+            throw new NetworkUpdateFailed("failed to list pods and namespaces for network policies");
         }
         List<PolicyPod> pods = new ArrayList<>(StartingPods.merge(known.pods().all(), waiting));
         pods.add(CLUSTER_DNS);
@@ -250,7 +218,7 @@ public final class NetworkPolicies implements AutoCloseable {
                 rejection(),
                 policy -> overBudget.put(ObjectKey.of(policy), policy));
         warnings.report(overBudget.values());
-        return Optional.of(rules);
+        return rules;
     }
 
     private List<String> rejection() {
@@ -279,7 +247,7 @@ public final class NetworkPolicies implements AutoCloseable {
             Object old = before == null ? null : relevant.apply(before);
             Object now = after == null ? null : relevant.apply(after);
             if (!Objects.equals(old, now)) {
-                changed.offer(true);
+                changes.signal();
             }
         };
     }
@@ -296,7 +264,7 @@ public final class NetworkPolicies implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        worker.interrupt();
+        task.close();
+        Optional.ofNullable(peers).ifPresent(known -> known.informers().close());
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Deletes stale conntrack entries, which would otherwise override the current rules: UDP flows to removed backends, and all flows to
@@ -24,6 +25,7 @@ final class ConntrackCleanup {
     private final List<String> place;
     private SortedSet<UdpFlow> datagrams = Collections.emptySortedSet();
     private SortedSet<String> backends = Collections.emptySortedSet();
+    private boolean isFailing;
 
     ConntrackCleanup() {
         this(List.of());
@@ -69,12 +71,14 @@ final class ConntrackCleanup {
                 List<String> command = new ArrayList<>(place);
                 command.addAll(words);
                 new Command(command, "", DEADLINE).run();
+                isFailing = false;
             }
         } catch (CommandFailed failure) {
-            LOG.atWarn()
-                    .addKeyValue("why", failure.getMessage())
+            LOG.atLevel(isFailing ? Level.DEBUG : Level.WARN)
+                    .addKeyValue("reason", failure.getMessage())
                     .log(
                             "failed to delete stale conntrack entries; traffic may go to terminated pods until they expire");
+            isFailing = true;
         }
     }
 }

@@ -6,11 +6,13 @@ import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.network.RuleValues;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,12 +45,13 @@ final class EndpointNodes {
         int port = status.map(NodeStatus::getDaemonEndpoints)
                 .map(daemons -> daemons.getKubeletEndpoint())
                 .map(kubelet -> kubelet.getPort())
-                .filter(given -> given > 0)
+                .filter(RuleValues::isPort)
                 .orElse(USUAL_KUBELET_PORT);
         return status.stream()
                 .flatMap(known -> known.getAddresses().stream())
                 .filter(address -> "InternalIP".equals(address.getType()))
                 .map(NodeAddress::getAddress)
+                .filter(Objects::nonNull)
                 .flatMap(address -> IpNetwork.address(address).stream())
                 .findFirst()
                 .map(address -> new InetSocketAddress(InetAddress.ofLiteral(address.addressText()), port));

@@ -1,5 +1,7 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.task.Threads;
+import io.kvorum.network.ConnectionAcceptor;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,30 +29,25 @@ final class HealthCheckListener implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final int MAX_HEAD_BYTES = 8192;
 
-    private final ServerSocket socket;
+    private final ConnectionAcceptor acceptor;
     private final Supplier<HealthCheck> check;
     private final Semaphore space = new Semaphore(MAX_CALLERS);
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("health-check-", 0).factory());
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("health-check"));
 
     HealthCheckListener(ServerSocket socket, Supplier<HealthCheck> check) {
-        this.socket = socket;
         this.check = check;
-        threads.execute(this::accept);
+        this.acceptor = new ConnectionAcceptor("health-check-node-port", socket, this::accept);
     }
 
-    private void accept() {
-        while (!socket.isClosed()) {
-            try {
-                Socket caller = socket.accept();
-                if (space.tryAcquire()) {
-                    threads.execute(() -> answer(caller));
-                } else {
-                    caller.close();
-                }
-            } catch (IOException failure) {
-                LOG.atDebug().setCause(failure).log("failed to accept a health check connection");
-            }
+    private void accept(Socket caller) {
+        if (space.tryAcquire()) {
+            threads.execute(() -> answer(caller));
+            return;
+        }
+        try {
+            caller.close();
+        } catch (IOException failure) {
+            LOG.atDebug().setCause(failure).log("failed to close a health check connection");
         }
     }
 
@@ -95,11 +92,7 @@ final class HealthCheckListener implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            socket.close();
-        } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("failed to close a health check listener");
-        }
+        acceptor.close();
         threads.shutdownNow();
     }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.task.BackgroundTask;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -11,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -26,41 +29,55 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeProber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProber.class);
-    private static final Duration USUAL = Duration.ofMillis(500);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
     /**
      * The average time between any two probes, so that each node is probed less often in a large cluster. A probe costs both sides
      * together about 0.2 ms of CPU time.
      */
-    private static final Duration APART = Duration.ofMillis(40);
+    private static final Duration PROBE_SPACING = Duration.ofMillis(40);
     /** After this time the kernel would retransmit the SYN. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    private record Asked(InetSocketAddress address, NodeReachability check) {}
+    private record Target(InetSocketAddress address, NodeReachability reachability) {}
 
-    private record Question(Asked node, long at) {}
+    private record Probe(Target node, long sentNanos) {}
 
     private final Runnable changed;
-    private final Selector selector;
+    private final BackgroundTask task;
     private final AtomicBoolean hasNewNodes = new AtomicBoolean();
     private volatile SortedMap<String, InetSocketAddress> wanted = Collections.emptySortedMap();
-    private volatile SortedSet<String> silent = Collections.emptySortedSet();
-    private volatile boolean isClosed;
+    private volatile SortedSet<String> unreachable = Collections.emptySortedSet();
+    /** Replaced and closed under this object's lock. */
+    private volatile Selector selector;
     /** Used only by the prober's thread. */
-    private SortedMap<String, Asked> asked = new TreeMap<>();
+    private SortedMap<String, Target> targets = new TreeMap<>();
 
-    /** @param changed called when {@link #silent} has changed; must not block */
+    /** @param changed called when {@link #unreachable} has changed; must not block */
     NodeProber(Runnable changed) {
+        this(changed, openSelector());
+    }
+
+    NodeProber(Runnable changed, Selector selector) {
         this.changed = changed;
+        this.selector = selector;
+        this.task = BackgroundTask.named("node-prober")
+                .continuously()
+                .expecting(IOException.class)
+                .onPlatformThread()
+                .build(this::probeAndReceive);
+        task.start();
+    }
+
+    private static Selector openSelector() {
         try {
-            this.selector = Selector.open();
-        } catch (IOException noSpace) {
-            throw new UncheckedIOException("failed to start the node reachability checks", noSpace);
+            return Selector.open();
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to start the node reachability checks", e);
         }
-        Thread.ofPlatform().name("node-checks").daemon().start(this::run);
     }
 
     /** @param nodes the nodes to probe from now on, by name */
-    void ask(SortedMap<String, InetSocketAddress> nodes) {
+    void setNodes(SortedMap<String, InetSocketAddress> nodes) {
         if (!nodes.equals(wanted)) {
             wanted = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
             hasNewNodes.set(true);
@@ -74,71 +91,90 @@ final class NodeProber implements AutoCloseable {
     }
 
     /** The nodes that have stopped responding. */
-    SortedSet<String> silent() {
-        return silent;
+    SortedSet<String> unreachable() {
+        return unreachable;
     }
 
-    private void run() {
-        try (selector) {
-            long waitMillis = 0;
-            while (!isClosed) {
-                selector.select(this::hear, waitMillis);
-                giveUpOldQuestions();
-                waitMillis = askWhoIsDue();
-                tell();
-            }
-            selector.keys().forEach(NodeProber::end);
+    /** Sends the probes that are due, and receives responses until the next one is due. */
+    private void probeAndReceive() throws IOException, InterruptedException {
+        if (!selector.isOpen()) {
+            reopenSelector();
+        }
+        timeOutProbes();
+        long waitMillis = probeDueNodes();
+        notifyOfChanges();
+        if (waitMillis == 0) {
+            task.progressed();
+        }
+        try {
+            task.idle(() -> selector.select(this::receive, waitMillis));
         } catch (IOException failure) {
-            LOG.atError()
-                    .setCause(failure)
-                    .log("node reachability checks failed and stay disabled until the next restart");
+            closeSelector();
+            throw failure;
+        }
+        if (Thread.interrupted()) {
+            throw new InterruptedException(); // A pending interrupt would end every selection at once.
+        }
+    }
+
+    private synchronized void reopenSelector() throws IOException {
+        if (!task.isClosed()) {
+            selector = Selector.open();
+        }
+    }
+
+    private synchronized void closeSelector() {
+        if (selector.isOpen()) {
+            List<SelectionKey> keys = List.copyOf(selector.keys());
+            close(selector);
+            keys.forEach(NodeProber::end);
         }
     }
 
     /** @return the time to wait for responses until the next probe, at least 1 ms; 0 means forever */
-    private long askWhoIsDue() {
+    private long probeDueNodes() {
         long now = System.nanoTime();
         if (hasNewNodes.getAndSet(false)) {
-            adopt(now);
+            updateTargets(now);
         }
         long next = Long.MAX_VALUE;
-        for (Asked node : asked.values()) {
-            if (node.check().nanosUntilNext(now) <= 0) {
-                node.check().asked(now, usual());
-                ask(node, now);
+        for (Target node : targets.values()) {
+            if (node.reachability().nanosUntilNext(now) <= 0) {
+                node.reachability().asked(now, probeInterval());
+                probe(node, now);
             }
-            next = Math.min(next, node.check().nanosUntilNext(now));
+            next = Math.min(next, node.reachability().nanosUntilNext(now));
         }
-        return asked.isEmpty() ? 0 : Duration.ofNanos(next).toMillis() + 1;
+        return targets.isEmpty() ? 0 : Duration.ofNanos(next).toMillis() + 1;
     }
 
-    private void adopt(long now) {
-        SortedMap<String, Asked> next = new TreeMap<>();
+    private void updateTargets(long now) {
+        SortedMap<String, Target> next = new TreeMap<>();
         wanted.forEach((name, address) -> {
-            Asked known = asked.get(name);
+            Target known = targets.get(name);
             next.put(
                     name,
                     known != null && known.address().equals(address)
                             ? known
-                            : new Asked(address, new NodeReachability(now + next.size() * APART.toNanos())));
+                            : new Target(address, new NodeReachability(now + next.size() * PROBE_SPACING.toNanos())));
         });
-        asked = next;
+        targets = next;
     }
 
-    private Duration usual() {
-        Duration all = APART.multipliedBy(asked.size());
-        return all.compareTo(USUAL) > 0 ? all : USUAL;
+    private Duration probeInterval() {
+        Duration all = PROBE_SPACING.multipliedBy(targets.size());
+        return all.compareTo(PROBE_INTERVAL) > 0 ? all : PROBE_INTERVAL;
     }
 
-    private void ask(Asked node, long now) {
+    private void probe(Target node, long now) {
         try {
             SocketChannel channel = SocketChannel.open();
             channel.configureBlocking(false);
             channel.setOption(StandardSocketOptions.SO_LINGER, 0); // Leaves no state in the kernel.
-            SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, new Question(node, now));
-            hear(key, () -> channel.connect(node.address()));
-        } catch (IOException noSpace) {
-            LOG.atDebug().setCause(noSpace).log("failed to start a node reachability check");
+            SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, new Probe(node, now));
+            receive(key, () -> channel.connect(node.address()));
+        } catch (IOException failure) {
+            LOG.atDebug().setCause(failure).log("failed to start a node reachability check");
         }
     }
 
@@ -146,21 +182,21 @@ final class NodeProber implements AutoCloseable {
         boolean isConnected() throws IOException;
     }
 
-    private void hear(SelectionKey key) {
-        hear(key, ((SocketChannel) key.channel())::finishConnect);
+    private void receive(SelectionKey key) {
+        receive(key, ((SocketChannel) key.channel())::finishConnect);
     }
 
-    private void hear(SelectionKey key, Attempt attempt) {
-        var question = (Question) key.attachment();
+    private void receive(SelectionKey key, Attempt attempt) {
+        var probe = (Probe) key.attachment();
         try {
             if (!attempt.isConnected()) {
                 return;
             }
-            answered(question, NodeReachability.Answer.TAKEN);
+            recordResponse(probe, NodeReachability.Answer.TAKEN);
         } catch (ConnectException rejected) {
-            answered(question, NodeReachability.Answer.REFUSED);
-        } catch (IOException | UnsupportedAddressTypeException unreachable) {
-            LOG.atTrace().setCause(unreachable).log("no route to a node");
+            recordResponse(probe, NodeReachability.Answer.REFUSED);
+        } catch (IOException | UnsupportedAddressTypeException noRoute) {
+            LOG.atTrace().setCause(noRoute).log("no route to a node");
         }
         end(key);
     }
@@ -169,38 +205,42 @@ final class NodeProber implements AutoCloseable {
      * Records a node's response. One response completes all pending probes of that node, because a retransmitted probe would look like a
      * slow one.
      */
-    private void answered(Question question, NodeReachability.Answer answer) {
-        question.node().check().answered(answer, question.at(), System.nanoTime(), usual());
-        end(other -> other.node().equals(question.node()));
+    private void recordResponse(Probe probe, NodeReachability.Answer answer) {
+        probe.node().reachability().answered(answer, probe.sentNanos(), System.nanoTime(), probeInterval());
+        end(other -> other.node().equals(probe.node()));
     }
 
-    private void giveUpOldQuestions() {
+    private void timeOutProbes() {
         long now = System.nanoTime();
-        end(question -> now - question.at() > LONGEST_WAIT.toNanos());
+        end(probe -> now - probe.sentNanos() > PROBE_TIMEOUT.toNanos());
     }
 
-    private void end(Predicate<Question> which) {
+    private void end(Predicate<Probe> which) {
         selector.keys().stream()
-                .filter(key -> key.isValid() && which.test((Question) key.attachment()))
+                .filter(key -> key.isValid() && which.test((Probe) key.attachment()))
                 .forEach(NodeProber::end);
     }
 
     private static void end(SelectionKey key) {
+        close(key.channel());
+    }
+
+    private static void close(Closeable resource) {
         try {
-            key.channel().close();
+            resource.close();
         } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("failed to close a reachability check connection");
+            LOG.atDebug().setCause(failure).log("failed to close a resource of the reachability checks");
         }
     }
 
-    private void tell() {
+    private void notifyOfChanges() {
         SortedSet<String> now = new TreeSet<>();
-        asked.forEach((name, node) -> {
-            if (node.check().isSilent()) {
+        targets.forEach((name, node) -> {
+            if (node.reachability().isSilent()) {
                 now.add(name);
             }
         });
-        SortedSet<String> before = silent;
+        SortedSet<String> before = unreachable;
         if (now.equals(before)) {
             return;
         }
@@ -210,15 +250,15 @@ final class NodeProber implements AutoCloseable {
                         .addKeyValue("node", name)
                         .log("a node is unreachable; routing Services to endpoints on other nodes"));
         before.stream()
-                .filter(name -> !now.contains(name) && asked.containsKey(name))
+                .filter(name -> !now.contains(name) && targets.containsKey(name))
                 .forEach(name -> LOG.atInfo().addKeyValue("node", name).log("a node is reachable again"));
-        silent = Collections.unmodifiableSortedSet(now);
+        unreachable = Collections.unmodifiableSortedSet(now);
         changed.run();
     }
 
     @Override
     public void close() {
-        isClosed = true;
-        selector.wakeup();
+        task.close();
+        closeSelector();
     }
 }

@@ -8,10 +8,13 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.BudgetWarnings;
 import io.kvorum.network.Command;
 import io.kvorum.network.KernelSettings;
+import io.kvorum.network.NetworkUpdateFailed;
 import io.kvorum.network.NftTables;
+import io.kvorum.network.PendingChanges;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,9 +25,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class ServiceProxy implements AutoCloseable {
 
     private static final int MAX_PAUSE_ENDPOINTS = 40_000;
     private static final String BY_NODE = "proxy-node";
-    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
 
@@ -60,19 +60,17 @@ public final class ServiceProxy implements AutoCloseable {
     private final HealthChecks healthChecks;
     private final BudgetWarnings warnings;
     private final KernelSettings loopback = KernelSettings.loopback();
-    /** Coalesces pending changes. */
-    private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
+    private final PendingChanges changes = new PendingChanges();
 
     /** The rules in the kernel; null if unknown. */
     private @Nullable NftTable loaded;
 
     private FailFast failFast = FailFast.NONE;
     private final ConntrackCleanup flows = new ConntrackCleanup();
-    private final NodeProber nodeChecks;
+    private final NodeProber nodeProber;
     private final SyncListener listener;
     private final PendingTriggerTimes triggerTimes;
-    private volatile boolean closed;
-    private Thread worker = Thread.currentThread();
+    private final BackgroundTask task;
 
     public ServiceProxy(
             Informers informers, ProxyConfig config, EventRecorder events, SyncListener listener, InstantSource clock) {
@@ -82,24 +80,30 @@ public final class ServiceProxy implements AutoCloseable {
                 events,
                 "the Service is not proxied: the Services of its namespace need more than %d rules (ports times endpoints)"
                         .formatted(ServiceTable.MAX_RULES_PER_NAMESPACE));
-        this.services = informers.of(Service.class).onChange((before, after) -> changed.offer(true));
+        this.services = informers.of(Service.class).onChange((before, after) -> changes.signal());
         this.slices = informers.of(EndpointSlice.class).onChange((before, after) -> {
             triggerTimes.changed(before, after);
-            changed.offer(true);
+            changes.signal();
         });
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
             if (!zone(before).equals(zone(after))
                     || (isOwn(after) && !BalancerScope.of(before).equals(BalancerScope.of(after)))
                     || (!EndpointNodes.kubelet(before).equals(EndpointNodes.kubelet(after))
                             && (hasEndpoints(before) || hasEndpoints(after)))) {
-                changed.offer(true);
+                changes.signal();
             }
         });
         slices.addIndex(BY_NODE, EndpointNodes::references);
         nodes.addIndex(BY_NODE, EndpointNodes::references);
         this.config = config;
         this.healthChecks = new HealthChecks(config.nodeAddress());
-        this.nodeChecks = new NodeProber(() -> changed.offer(true));
+        this.nodeProber = new NodeProber(changes::signal);
+        this.task = BackgroundTask.named("service-proxy")
+                .continuously()
+                .backoff(RETRY, RETRY)
+                .expecting(NetworkUpdateFailed.class)
+                .neededForPods()
+                .build(this::syncOnChange);
     }
 
     private boolean hasEndpoints(@Nullable Node node) {
@@ -120,41 +124,33 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     public void start() {
-        changed.offer(true);
-        worker = Thread.ofVirtual().name("service-proxy").start(this::follow);
+        task.start();
     }
 
-    private void follow() {
-        try {
-            while (!closed) {
-                if (changed.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS) != null || isRemoved()) {
-                    Thread.sleep(GATHER);
-                    changed.clear();
-                    Thread.sleep(sync());
-                }
-            }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        } finally {
-            healthChecks.close();
+    private void syncOnChange() throws InterruptedException, NetworkUpdateFailed {
+        if (changes.await(task, CHECK_INTERVAL) || isRemoved()) {
+            changes.gather(GATHER);
+            Duration pause = sync();
+            changes.applied();
+            Thread.sleep(pause);
         }
     }
 
     /** Syncs the rules once and returns the pause before the next sync. */
-    private Duration sync() {
+    private Duration sync() throws NetworkUpdateFailed {
         long startNanos = System.nanoTime();
-        List<Instant> triggers = triggerTimes.all();
-        List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
-        boolean isApplied = apply(allSlices);
-        Duration duration = Duration.ofNanos(System.nanoTime() - startNanos);
-        if (!isApplied) {
-            listener.failed(duration);
-            changed.offer(true);
-            return RETRY;
+        try {
+            List<Instant> triggers = triggerTimes.all();
+            List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
+            apply(allSlices);
+            triggerTimes.removeOldest(triggers.size());
+            listener.synced(Duration.ofNanos(System.nanoTime() - startNanos), triggers);
+            return pause(allSlices);
+        } catch (RuntimeException failure) {
+            loaded = null; // The next attempt replaces the whole table.
+            listener.failed(Duration.ofNanos(System.nanoTime() - startNanos));
+            throw new NetworkUpdateFailed("failed to load the Service rules", failure);
         }
-        triggerTimes.removeOldest(triggers.size());
-        listener.synced(duration, triggers);
-        return pause(allSlices);
     }
 
     private boolean isRemoved() {
@@ -183,32 +179,26 @@ public final class ServiceProxy implements AutoCloseable {
                 .toList();
     }
 
-    private boolean apply(List<EndpointSlice> allSlices) {
-        try {
-            List<Service> allServices = config.leadsServices() ? services.all() : List.of();
-            Node own = nodes.find(ObjectKey.ofCluster(config.nodeName())).orElse(null);
-            EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodesOf(allSlices));
-            Set<String> silent = nodeChecks.silent();
-            Predicate<Endpoint> answers = endpoint ->
-                    endpointNodes.of(endpoint).filter(silent::contains).isEmpty();
-            ServiceTable table = new ServiceTable(config, zone(own), answers);
-            List<Service> overBudget = new ArrayList<>();
-            List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
-            warnings.report(overBudget);
-            failFast = silent.isEmpty()
-                    ? FailFast.NONE
-                    : failFast.next(config.nodeName(), allServices, allSlices, answers);
-            load(NftTableBuilder.table(rules, config, BalancerScope.of(own), failFast));
+    private void apply(List<EndpointSlice> allSlices) {
+        List<Service> allServices = config.leadsServices() ? services.all() : List.of();
+        Node own = nodes.find(ObjectKey.ofCluster(config.nodeName())).orElse(null);
+        EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodesOf(allSlices));
+        Set<String> silent = nodeProber.unreachable();
+        Predicate<Endpoint> answers =
+                endpoint -> endpointNodes.of(endpoint).filter(silent::contains).isEmpty();
+        ServiceTable table = new ServiceTable(config, zone(own), answers);
+        List<Service> overBudget = new ArrayList<>();
+        List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
+        warnings.report(overBudget);
+        failFast = silent.isEmpty() ? FailFast.NONE : failFast.next(config.nodeName(), allServices, allSlices, answers);
+        load(NftTableBuilder.table(rules, config, BalancerScope.of(own), failFast));
+        // A large Service can need thousands of commands. Each has its own timeout, so their sum is not a hang.
+        task.idle(() -> {
             flows.follow(rules, silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()));
-            nodeChecks.ask(endpointNodes.others(allSlices));
-            healthChecks.serve(table.healthChecks(allServices, rules));
-            return true;
-        } catch (RuntimeException failure) {
-            // One malformed object must not stop the thread that serves all others.
-            loaded = null; // The next attempt replaces the whole table.
-            LOG.atError().setCause(failure).log("failed to load the Service rules, retrying");
-            return false;
-        }
+            return rules;
+        });
+        nodeProber.setNodes(endpointNodes.others(allSlices));
+        healthChecks.serve(table.healthChecks(allServices, rules));
     }
 
     private void load(NftTable wanted) {
@@ -232,16 +222,16 @@ public final class ServiceProxy implements AutoCloseable {
 
     /** The reachability of each other node that hosts Service endpoints. */
     public SortedMap<String, Boolean> answeringNodes() {
-        SortedSet<String> silent = nodeChecks.silent();
+        SortedSet<String> silent = nodeProber.unreachable();
         SortedMap<String, Boolean> answering = new TreeMap<>();
-        nodeChecks.nodes().forEach(node -> answering.put(node, !silent.contains(node)));
+        nodeProber.nodes().forEach(node -> answering.put(node, !silent.contains(node)));
         return answering;
     }
 
     @Override
     public void close() {
-        closed = true;
-        worker.interrupt();
-        nodeChecks.close();
+        task.close();
+        healthChecks.close();
+        nodeProber.close();
     }
 }

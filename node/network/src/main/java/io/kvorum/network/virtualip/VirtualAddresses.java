@@ -1,5 +1,7 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.NetworkUpdateFailed;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,15 +40,14 @@ public final class VirtualAddresses implements AutoCloseable {
     /** Coalesces pending checks. */
     private final BlockingQueue<Boolean> looks = new ArrayBlockingQueue<>(1);
 
-    private final Thread keeper;
-    private volatile boolean isClosed;
+    private final BackgroundTask task;
 
-    /** The renewal count of each address. Only the keeper thread uses this and the following fields. */
+    /** The renewal count of each address. This and the following fields are guarded by this object. */
     private final SortedMap<InetAddress, Integer> held =
             new TreeMap<>(Comparator.comparing(InetAddress::getHostAddress));
 
     private @Nullable Interface device;
-    private String lastFailure = "";
+    private boolean isReleased;
 
     /**
      * @param nodeAddress selects the interface
@@ -55,7 +56,13 @@ public final class VirtualAddresses implements AutoCloseable {
     public VirtualAddresses(String nodeAddress, Supplier<? extends Collection<InetAddress>> due) {
         this.nodeAddress = InetAddress.ofLiteral(nodeAddress);
         this.due = due;
-        this.keeper = Thread.ofPlatform().name("virtual-addresses").daemon().start(this::keep);
+        this.task = BackgroundTask.named("virtual-addresses")
+                .continuously()
+                .backoff(Duration.ofMillis(100), RENEWAL)
+                .expecting(NetworkUpdateFailed.class)
+                .onPlatformThread()
+                .build(this::renewAndWait);
+        task.start();
     }
 
     /** Signals that this node's assigned addresses may have changed. */
@@ -63,40 +70,26 @@ public final class VirtualAddresses implements AutoCloseable {
         looks.offer(true);
     }
 
-    private void keep() {
-        try {
-            while (!isClosed) {
-                if (renew()) {
-                    looks.poll(RENEWAL.toMillis(), TimeUnit.MILLISECONDS);
-                } else {
-                    looks.take();
-                }
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-        } finally {
-            held.keySet().forEach(this::giveUp);
-            addresses.close();
-            frames.close();
-        }
+    private void renewAndWait() throws InterruptedException, NetworkUpdateFailed {
+        boolean holdsAny = renew();
+        task.progressed();
+        task.idle(() -> holdsAny ? looks.poll(RENEWAL.toMillis(), TimeUnit.MILLISECONDS) : looks.take());
     }
 
     /** @return whether this node should hold any addresses */
-    private boolean renew() {
+    private synchronized boolean renew() throws NetworkUpdateFailed {
+        if (isReleased) {
+            return false;
+        }
         Collection<InetAddress> now = due.get();
         held.keySet().removeIf(address -> !now.contains(address) && giveUp(address));
         try {
             for (InetAddress address : now) {
                 renew(address);
             }
-            lastFailure = "";
         } catch (RuntimeException failure) {
             device = null;
-            String text = String.valueOf(failure.getMessage());
-            if (!text.equals(lastFailure)) {
-                LOG.atError().setCause(failure).log("failed to assign the virtual IP addresses to this node, retrying");
-            }
-            lastFailure = text;
+            throw new NetworkUpdateFailed("failed to assign the virtual IP addresses to this node", failure);
         }
         return !now.isEmpty();
     }
@@ -143,12 +136,14 @@ public final class VirtualAddresses implements AutoCloseable {
     /** Releases the addresses. */
     @Override
     public void close() {
-        isClosed = true;
-        keeper.interrupt();
-        try {
-            keeper.join(Duration.ofSeconds(LIFETIME_SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        task.close();
+        synchronized (this) {
+            if (!isReleased) {
+                isReleased = true;
+                held.keySet().forEach(this::giveUp);
+                addresses.close();
+                frames.close();
+            }
         }
     }
 }

@@ -81,6 +81,24 @@ class DnsServerTest {
     }
 
     @Test
+    void udpWorksAgainAfterItsSocketWasClosed() throws IOException {
+        server.datagrams().close();
+
+        var resolver = new SimpleResolver(server.address());
+        resolver.setTimeout(Duration.ofMillis(200));
+        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        Message answer = null;
+        while (answer == null) {
+            try {
+                answer = resolver.send(query("kubernetes.default.svc.cluster.local.", Type.A));
+            } catch (IOException notYet) {
+                assertThat(System.nanoTime()).as("deadline").isLessThan(end);
+            }
+        }
+        assertThat(addresses(answer)).containsExactly("10.43.0.1");
+    }
+
+    @Test
     void unknownNameGetsANegativeAnswerWithAShortTtl() throws IOException {
         Message answer = udp(query("nothing.default.svc.cluster.local.", Type.A));
 

@@ -55,6 +55,22 @@ class EndpointNodesTest {
                 .containsValue(new InetSocketAddress(InetAddress.ofLiteral("fd00::3"), 10250));
     }
 
+    @Test
+    void aKubeletPortOutOfRangeIsReplacedByTheDefault() {
+        Node node = node("h2", "10.0.0.2");
+        node.getStatus().getDaemonEndpoints().getKubeletEndpoint().setPort(70_000);
+
+        assertThat(EndpointNodes.kubelet(node).map(InetSocketAddress::getPort)).contains(10250);
+    }
+
+    @Test
+    void anInternalIpWithoutAnAddressIsIgnored() {
+        Node node = node("h2", "10.0.0.2");
+        node.getStatus().getAddresses().getLast().setAddress(null);
+
+        assertThat(EndpointNodes.kubelet(node)).isEmpty();
+    }
+
     /** The endpoints of the Service kubernetes have no node name. */
     @Test
     void anEndpointWithANodesAddressIsOnThatNode() {

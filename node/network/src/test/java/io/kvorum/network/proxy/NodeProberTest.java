@@ -6,11 +6,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.spi.AbstractSelectableChannel;
+import java.nio.channels.spi.AbstractSelector;
+import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -66,26 +73,92 @@ class NodeProberTest {
 
     @Test
     void nodeThatStopsRespondingIsMarkedUnreachable() throws Exception {
-        checks.ask(one("till", node.getLocalPort()));
+        checks.setNodes(one("till", node.getLocalPort()));
         node.accept().close();
         crowd();
 
         awaitChange();
 
-        assertThat(checks.silent()).containsExactly("till");
+        assertThat(checks.unreachable()).containsExactly("till");
+    }
+
+    @Test
+    void probingContinuesAfterAnIoException() throws Exception {
+        checks.close();
+        var broken = new BrokenSelector();
+        checks = new NodeProber(changes::release, broken);
+        assertThat(broken.closed.tryAcquire(SOON.toMillis(), TimeUnit.MILLISECONDS))
+                .isTrue();
+
+        checks.setNodes(one("till", node.getLocalPort()));
+        node.setSoTimeout((int) SOON.toMillis());
+        node.accept().close();
+        crowd();
+
+        awaitChange();
+        assertThat(checks.unreachable()).containsExactly("till");
     }
 
     @Test
     void nodeThatIsNoLongerProbedIsNotMarkedUnreachable() throws Exception {
-        checks.ask(one("till", node.getLocalPort()));
+        checks.setNodes(one("till", node.getLocalPort()));
         node.accept().close();
         crowd();
         awaitChange();
 
-        checks.ask(Collections.emptySortedMap());
+        checks.setNodes(Collections.emptySortedMap());
 
         awaitChange();
-        assertThat(checks.silent()).isEmpty();
+        assertThat(checks.unreachable()).isEmpty();
         assertThat(checks.nodes()).isEmpty();
+    }
+
+    /** A selector whose selections fail. */
+    private static final class BrokenSelector extends AbstractSelector {
+        private final Semaphore closed = new Semaphore(0);
+
+        BrokenSelector() {
+            super(SelectorProvider.provider());
+        }
+
+        @Override
+        protected void implCloseSelector() {
+            closed.release();
+        }
+
+        @Override
+        protected SelectionKey register(AbstractSelectableChannel channel, int operations, Object attachment) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Set<SelectionKey> keys() {
+            return Set.of();
+        }
+
+        @Override
+        public Set<SelectionKey> selectedKeys() {
+            return new HashSet<>();
+        }
+
+        @Override
+        public int selectNow() throws IOException {
+            throw new IOException("epoll_wait failed");
+        }
+
+        @Override
+        public int select(long timeoutMillis) throws IOException {
+            return selectNow();
+        }
+
+        @Override
+        public int select() throws IOException {
+            return selectNow();
+        }
+
+        @Override
+        public Selector wakeup() {
+            return this;
+        }
     }
 }

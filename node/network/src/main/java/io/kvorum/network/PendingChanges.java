@@ -1,0 +1,40 @@
+package io.kvorum.network;
+
+import io.kvorum.model.task.BackgroundTask;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Coalesces the changes that a task must apply to the kernel. A change stays pending until it is {@link #applied}, so no exception loses
+ * it. The initial state counts as a change. Any thread may {@link #signal}; only the task calls the other methods.
+ */
+public final class PendingChanges {
+    private final BlockingQueue<Boolean> signals = new ArrayBlockingQueue<>(1);
+    private boolean isPending = true;
+
+    public void signal() {
+        signals.offer(true);
+    }
+
+    /** Waits for a change, and returns false if none is pending after the timeout. */
+    public boolean await(BackgroundTask task, Duration timeout) throws InterruptedException {
+        if (!isPending) {
+            task.progressed();
+            isPending = task.idle(() -> signals.poll(timeout.toMillis(), TimeUnit.MILLISECONDS)) != null;
+        }
+        return isPending;
+    }
+
+    /** Begins an update after a delay, so that it covers a whole burst of changes. */
+    public void gather(Duration delay) throws InterruptedException {
+        isPending = true;
+        Thread.sleep(delay);
+        signals.clear();
+    }
+
+    public void applied() {
+        isPending = false;
+    }
+}
