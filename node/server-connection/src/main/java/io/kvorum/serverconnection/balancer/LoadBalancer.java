@@ -1,5 +1,7 @@
 package io.kvorum.serverconnection.balancer;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -8,10 +10,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,11 +42,20 @@ public final class LoadBalancer implements AutoCloseable {
     private final ServerList list;
     /** Guarded by this. */
     private final Map<ServerAddress, Upstream> upstreams = new TreeMap<>();
+    /** One task per upstream. Guarded by this. */
+    private final Map<ServerAddress, BackgroundTask> healthChecks = new TreeMap<>();
 
     private final Set<ProxiedConnection> passages = ConcurrentHashMap.newKeySet();
     private final Semaphore slots;
-    private final ServerSocket listener;
+    private final BackgroundTask acceptor;
+    /** Replaced under this object's lock. */
+    private volatile ServerSocket listener;
+
     private volatile boolean closed;
+    /** True from the start of an accept call until it returns a connection. Only the acceptor uses this and the next field. */
+    private boolean isAcceptIncomplete;
+
+    private boolean isFull;
 
     /** A server and its health state, for display. */
     public record Known(ServerAddress server, String standing) {}
@@ -60,6 +71,11 @@ public final class LoadBalancer implements AutoCloseable {
         this.list = new ServerList(config.file(), config.serverUrl());
         this.slots = new Semaphore(config.maxConnections());
         this.listener = bound(config.listen());
+        this.acceptor = BackgroundTask.named("load-balancer")
+                .continuously()
+                .backoff(DOUBT, Duration.ofSeconds(1))
+                .expecting(IOException.class, UncheckedIOException.class)
+                .build(this::accept);
     }
 
     private static ServerSocket bound(InetSocketAddress listen) {
@@ -79,7 +95,7 @@ public final class LoadBalancer implements AutoCloseable {
 
     public void start() {
         follow(list.read());
-        Thread.ofVirtual().name("balancer").start(this::accept);
+        acceptor.start();
         LOG.atInfo()
                 .addKeyValue("at", address())
                 .addKeyValue("servers", known())
@@ -114,21 +130,15 @@ public final class LoadBalancer implements AutoCloseable {
      * Updates the server list and returns true if anything changed. A healthy server that is no longer listed keeps its connections and
      * stays a last resort until it fails, because the servers may briefly report different lists during membership changes.
      */
-    private boolean follow(List<ServerAddress> servers) {
-        List<Upstream> fresh = new ArrayList<>();
-        boolean isChanged;
-        synchronized (this) {
-            if (closed) {
-                return false;
-            }
-            Set<ServerAddress> wanted = new TreeSet<>(servers);
-            isChanged = !listed().equals(wanted);
-            wanted.forEach(address -> add(address, fresh));
-            add(original, fresh);
-            upstreams.values().forEach(each -> each.setLastResort(!wanted.contains(each.address())));
+    private synchronized boolean follow(List<ServerAddress> servers) {
+        if (closed) {
+            return false;
         }
-        fresh.forEach(each ->
-                Thread.ofVirtual().name("server-check " + each.address()).start(() -> watch(each)));
+        Set<ServerAddress> wanted = new TreeSet<>(servers);
+        boolean isChanged = !listed().equals(wanted);
+        wanted.forEach(this::add);
+        add(original);
+        upstreams.values().forEach(each -> each.setLastResort(!wanted.contains(each.address())));
         return isChanged;
     }
 
@@ -138,25 +148,25 @@ public final class LoadBalancer implements AutoCloseable {
         return listed;
     }
 
-    private void add(ServerAddress address, List<Upstream> fresh) {
-        upstreams.computeIfAbsent(address, absent -> {
-            var upstream =
-                    new Upstream(address, config.spread(), config.timeout().steady());
-            fresh.add(upstream);
-            return upstream;
-        });
+    private void add(ServerAddress address) {
+        if (upstreams.containsKey(address)) {
+            return;
+        }
+        var upstream = new Upstream(address, config.spread(), config.timeout().steady());
+        upstreams.put(address, upstream);
+        healthChecks.put(
+                address,
+                BackgroundTask.named("server-health-check")
+                        .subject(address.authority())
+                        .every(() ->
+                                upstream.isDoubted() ? DOUBT : config.timeout().checkEvery())
+                        .uninterruptible() // An interrupted check would count as a failed one.
+                        .start(() -> check(upstream)));
     }
 
-    private void watch(Upstream upstream) {
-        try {
-            do {
-                upstream.report(check.isServing(upstream.address()));
-                forgetIfGone(upstream);
-            } while (upstream.awaitNextCheck(
-                    upstream.isDoubted() ? DOUBT : config.timeout().checkEvery()));
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        }
+    private void check(Upstream upstream) {
+        upstream.report(check.isServing(upstream.address()));
+        forgetIfGone(upstream);
     }
 
     private void forgetIfGone(Upstream upstream) {
@@ -166,6 +176,9 @@ public final class LoadBalancer implements AutoCloseable {
                     && upstream.standing() == Upstream.Standing.FAILED
                     && !upstream.address().equals(original)
                     && upstreams.remove(upstream.address(), upstream);
+            if (isGone) {
+                Objects.requireNonNull(healthChecks.remove(upstream.address())).cancel();
+            }
         }
         if (isGone) {
             upstream.remove();
@@ -187,26 +200,38 @@ public final class LoadBalancer implements AutoCloseable {
                 .toList();
     }
 
-    private void accept() {
-        while (!closed) {
-            try {
-                Socket client = listener.accept();
-                if (slots.tryAcquire()) {
-                    Thread.ofVirtual().name("balancer-passage").start(() -> carry(client));
-                } else {
-                    LOG.atWarn()
-                            .addKeyValue("connections", config.maxConnections())
-                            .log("the load balancer has too many connections, rejecting a new one");
-                    client.close();
-                }
-            } catch (IOException failure) {
-                if (!closed) {
-                    LOG.atWarn()
-                            .addKeyValue("why", failure.getMessage())
-                            .log("the load balancer failed to accept a connection");
-                }
-            }
+    private void accept() throws IOException {
+        ServerSocket socket = listener();
+        if (!isAcceptIncomplete) { // Otherwise only a connection shows that the failure has ended.
+            acceptor.progressed();
         }
+        isAcceptIncomplete = true;
+        Socket client = acceptor.idle(socket::accept);
+        isAcceptIncomplete = false;
+        if (slots.tryAcquire()) {
+            Threads.start("balancer-connection", () -> carry(client));
+            if (isFull && slots.availablePermits() >= config.maxConnections() / 2) {
+                isFull = false;
+                LOG.atInfo().log("the load balancer accepts new connections again");
+            }
+            return;
+        }
+        if (!isFull) {
+            isFull = true;
+            LOG.atWarn()
+                    .addKeyValue("count", config.maxConnections())
+                    .log("the load balancer has too many connections, rejecting new ones");
+        }
+        client.close();
+    }
+
+    /** Returns the listening socket, and binds its port again if a failure has closed it. */
+    synchronized ServerSocket listener() {
+        if (listener.isClosed() && !closed) {
+            listener = bound(new InetSocketAddress(config.listen().getAddress(), listener.getLocalPort()));
+            isAcceptIncomplete = false;
+        }
+        return listener;
     }
 
     private void carry(Socket client) {
@@ -228,7 +253,10 @@ public final class LoadBalancer implements AutoCloseable {
             closed = true;
             all = List.copyOf(upstreams.values());
             upstreams.clear();
+            healthChecks.values().forEach(BackgroundTask::cancel);
+            healthChecks.clear();
         }
+        acceptor.close();
         try {
             listener.close();
         } catch (IOException failure) {

@@ -1,5 +1,6 @@
 package io.kvorum.serverconnection.balancer;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +27,7 @@ public final class PingCheck implements HealthCheck, AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(context(trust))
                 .connectTimeout(deadline)
-                .executor(task -> Thread.ofVirtual().name("server-check-http").start(task))
+                .executor(task -> Threads.start("server-check-http", task))
                 .build();
     }
 
@@ -42,12 +43,12 @@ public final class PingCheck implements HealthCheck, AutoCloseable {
 
     @Override
     public boolean isServing(ServerAddress server) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + server.authority() + "/ping"))
-                .timeout(deadline)
-                .build();
         try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + server.authority() + "/ping"))
+                    .timeout(deadline)
+                    .build();
             return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
-        } catch (IOException | SecurityException unreachable) {
+        } catch (IOException | SecurityException | IllegalArgumentException unreachable) {
             return false;
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.kvorum.serverconnection.balancer;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -134,7 +135,7 @@ final class ProxiedConnection implements AutoCloseable {
     }
 
     private void join(Socket upstream) throws InterruptedException {
-        Thread upwards = Thread.ofVirtual().name("balancer-up").start(() -> pump(client, upstream));
+        Thread upwards = Threads.start("balancer-up", () -> pump(client, upstream));
         pump(upstream, client);
         upwards.join();
     }

@@ -3,8 +3,6 @@ package io.kvorum.serverconnection.balancer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +36,7 @@ final class Upstream {
     private final long rank;
     private final Duration steady;
     private final Set<ProxiedConnection> passages = ConcurrentHashMap.newKeySet();
-    private final CountDownLatch removed = new CountDownLatch(1);
+    private volatile boolean isRemoved;
     private volatile boolean lastResort;
     private Standing standing = Standing.UNKNOWN;
     private int failures;
@@ -81,11 +79,6 @@ final class Upstream {
     /** Returns true if this server has just failed a check, so that the next check decides its state. */
     synchronized boolean isDoubted() {
         return failures > 0 && standing != Standing.FAILED;
-    }
-
-    /** Blocks until the next check is due. Returns false if this server is no longer listed. */
-    boolean awaitNextCheck(Duration period) throws InterruptedException {
-        return !removed.await(period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Records the result of a health check or a connection. */
@@ -134,7 +127,7 @@ final class Upstream {
      */
     boolean admit(ProxiedConnection passage) {
         passages.add(passage);
-        if (removed.getCount() == 0) {
+        if (isRemoved) {
             passages.remove(passage);
             return false;
         }
@@ -151,7 +144,7 @@ final class Upstream {
     }
 
     void remove() {
-        removed.countDown();
+        isRemoved = true;
         cut();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.serverconnection.tunnel;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.serverconnection.balancer.ServerAddress;
 import io.kvorum.tunnel.Tunnel;
 import io.kvorum.tunnel.TunnelTransport;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a reverse tunnel open to each server, so that logs and exec work when this node is behind a firewall or NAT. Each tunnel has its
- * own thread. Thread-safe.
+ * own task. Thread-safe.
  */
 public final class ServerTunnels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTunnels.class);
@@ -66,7 +65,7 @@ public final class ServerTunnels implements AutoCloseable {
         for (ServerAddress server : wanted) {
             links.computeIfAbsent(server, absent -> {
                 var link = new Link(server);
-                Thread.ofVirtual().name("tunnel-to-" + server).start(link::run);
+                link.task.start();
                 return link;
             });
         }
@@ -97,24 +96,20 @@ public final class ServerTunnels implements AutoCloseable {
     /** The tunnel to one server, which reconnects when it closes. */
     private final class Link {
         private final ServerAddress server;
-        private final CountDownLatch closing = new CountDownLatch(1);
+        private final BackgroundTask task;
         private @Nullable Tunnel tunnel;
 
         Link(ServerAddress server) {
             this.server = server;
+            this.task = BackgroundTask.named("server-tunnel")
+                    .subject(server.authority())
+                    .every(PAUSE)
+                    .backoff(Duration.ofSeconds(1), PAUSE)
+                    .expecting(IOException.class)
+                    .build(this::serveOnce);
         }
 
-        void run() {
-            try {
-                do {
-                    serveOnce();
-                } while (!closing.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
-            } catch (InterruptedException ended) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        private void serveOnce() {
+        private void serveOnce() throws IOException {
             try (Socket wire = TunnelHandshake.open(tls, server.resolve(), server.authority(), CONNECT, random)) {
                 var fresh = new Tunnel(
                         new TunnelTransport(wire.getInputStream(), wire.getOutputStream(), true, wire),
@@ -122,23 +117,22 @@ public final class ServerTunnels implements AutoCloseable {
                         random);
                 if (take(fresh)) {
                     LOG.atInfo().addKeyValue("server", server).log("opened a tunnel to a server");
-                    fresh.serve();
+                    task.progressed();
+                    task.idle(() -> {
+                        fresh.serve();
+                        return fresh;
+                    });
                 }
-            } catch (IOException e) {
-                LOG.atDebug()
-                        .addKeyValue("server", server)
-                        .addKeyValue("reason", e.getMessage())
-                        .log("failed to open a tunnel to a server");
             }
         }
 
         private synchronized boolean take(Tunnel fresh) {
             tunnel = fresh;
-            return closing.getCount() > 0;
+            return !task.isClosed();
         }
 
         synchronized void close() {
-            closing.countDown();
+            task.cancel();
             if (tunnel != null) {
                 tunnel.close();
             }

@@ -66,6 +66,21 @@ class LoadBalancerTest {
     }
 
     @Test
+    void thePortIsBoundAgainAfterItsSocketWasClosed() throws IOException {
+        LoadBalancer balancer = balancer(one.url());
+
+        balancer.listener().close();
+
+        until(() -> {
+            try {
+                return "one".equals(ask(balancer));
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+    }
+
+    @Test
     void deadServerCausesNoClientErrors() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(one.address(), two.address()));
