@@ -3,6 +3,7 @@ package io.kvorum.certificates;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
@@ -12,17 +13,16 @@ import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.BootstrapFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Saves the bootstrap data (the cluster's CAs and keys) in the store, encrypted with the server token, so that a restore needs only a
- * snapshot and the token. Writes once, on a virtual thread, as soon as the store accepts writes.
+ * snapshot and the token. Writes once, in the background, as soon as the store accepts writes.
  */
 public final class BootstrapDataWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BootstrapDataWriter.class);
@@ -33,39 +33,24 @@ public final class BootstrapDataWriter implements AutoCloseable {
     private final Store store;
     private final BootstrapFiles files;
     private final Supplier<String> password;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     BootstrapDataWriter(Store store, BootstrapFiles files, Supplier<String> password) {
         this.store = store;
         this.files = files;
         this.password = password;
-        Thread.ofVirtual().name("bootstrap-data").start(this::run);
+        this.task = BackgroundTask.named("bootstrap-data")
+                .untilSuccess()
+                .backoff(RETRY, RETRY)
+                .expecting(StoreException.class, IOException.class, UncheckedIOException.class)
+                .uninterruptible()
+                .start(this::write);
     }
 
-    private void run() {
-        try {
-            while (!isWritten() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                // retried
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IOException e) {
-            LOG.atError().setCause(e).log("failed to read the bootstrap data; snapshots will not contain the CA keys");
-        }
-    }
-
-    private boolean isWritten() throws IOException {
+    private void write() throws IOException {
         String secret = password.get();
-        try {
-            List<Key> present = keysIn(store);
-            if (!present.isEmpty()) {
-                warnUnless(present.contains(Key.of(BootstrapCipher.storageKey(secret))));
-                return true;
-            }
-            return putFirst(store, secret, files.read());
-        } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to write the bootstrap data, retrying");
-            return false;
+        if (!keysIn(store).isEmpty() || !putFirst(store, secret, files.read())) {
+            warnUnless(keysIn(store).contains(Key.of(BootstrapCipher.storageKey(secret))));
         }
     }
 
@@ -102,6 +87,6 @@ public final class BootstrapDataWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

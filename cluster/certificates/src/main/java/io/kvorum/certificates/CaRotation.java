@@ -5,6 +5,7 @@ import io.kvorum.http.Exchange;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.BootstrapCipher;
@@ -17,6 +18,7 @@ import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.BootstrapFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -26,8 +28,6 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Rotates the cluster's CAs. K3s's {@code PUT /v1-k3s/cert/cacerts} validates the new CAs and writes them to the store. Each server
- * polls the store on a dedicated thread, and stages them on disk for its next start. Thread-safe.
+ * polls the store in the background, and stages them on disk for its next start. Thread-safe.
  */
 public final class CaRotation implements Endpoint, AutoCloseable {
     static final String PATH = "/v1-k3s/cert/cacerts";
@@ -50,7 +50,7 @@ public final class CaRotation implements Endpoint, AutoCloseable {
     private final Store store;
     private final Supplier<String> password;
     private final InstantSource clock;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     private long lookedAt;
 
     CaRotation(Path serverDirectory, Store store, Supplier<String> password, InstantSource clock) {
@@ -58,10 +58,15 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         this.store = store;
         this.password = password;
         this.clock = clock;
+        this.task = BackgroundTask.named("ca-rotation")
+                .every(EVERY)
+                .expecting(StoreException.class, IOException.class, UncheckedIOException.class)
+                .uninterruptible()
+                .build(this::look);
     }
 
     CaRotation start() {
-        Thread.ofVirtual().name("authorities").start(this::run);
+        task.start();
         return this;
     }
 
@@ -179,24 +184,6 @@ public final class CaRotation implements Endpoint, AutoCloseable {
         look();
     }
 
-    private void run() {
-        try {
-            do {
-                lookSafely();
-            } while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void lookSafely() {
-        try {
-            look();
-        } catch (StoreException | IOException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to check for new CA certificates");
-        }
-    }
-
     /** Polls the store once, and stages CAs that another server has written. */
     synchronized void look() throws IOException {
         String secret = password.get();
@@ -223,6 +210,6 @@ public final class CaRotation implements Endpoint, AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

@@ -1,10 +1,13 @@
 package io.kvorum.certificates;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.CertificateReport.Line;
+import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,13 +15,11 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews a running server's certificates before they expire, or when their files were removed. Runs on a virtual thread, and exports
+ * Renews a running server's certificates before they expire, or when their files were removed. Runs in the background, and exports
  * each certificate's remaining lifetime as K3s's metric.
  */
 public final class CertificateRenewal implements AutoCloseable {
@@ -30,7 +31,7 @@ public final class CertificateRenewal implements AutoCloseable {
     private final InstantSource clock;
     private final Listener listener;
     private final Gauge left;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     /** Receives certificate updates, on the renewal thread. */
     public interface Listener {
@@ -56,36 +57,28 @@ public final class CertificateRenewal implements AutoCloseable {
                 .help("Remaining lifetime of the certificates of this node, in seconds.")
                 .labelNames("subject", "usages")
                 .register(metrics);
+        this.task = BackgroundTask.named("server-certificate-renewal")
+                .every(EVERY)
+                .backoff(Duration.ofSeconds(1), EVERY)
+                .expecting(UncheckedIOException.class, PkiException.class)
+                .uninterruptible()
+                .build(this::look);
     }
 
     void start() {
-        Thread.ofVirtual().name("certificates").start(this::run);
+        task.start();
     }
 
-    private void run() {
-        try {
-            do {
-                look();
-            } while (!closed.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Checks all certificates once. A full disk or a damaged file is reported and retried. */
+    /** Checks all certificates once. */
     void look() {
-        try {
-            List<Path> renewed = certificates.renewDue();
-            renewed.forEach(file -> LOG.atInfo().addKeyValue("file", file).log("renewed a certificate"));
-            if (renewed.stream().anyMatch(file -> file.endsWith("client-admin.crt"))) {
-                listener.adminRenewed();
-            }
-            List<Line> lines = report.lines(List.of(), clock.instant());
-            show(lines);
-            listener.seen(lines);
-        } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("failed to check or renew certificates, retrying");
+        List<Path> renewed = certificates.renewDue();
+        renewed.forEach(file -> LOG.atInfo().addKeyValue("file", file).log("renewed a certificate"));
+        if (renewed.stream().anyMatch(file -> file.endsWith("client-admin.crt"))) {
+            listener.adminRenewed();
         }
+        List<Line> lines = report.lines(List.of(), clock.instant());
+        show(lines);
+        listener.seen(lines);
     }
 
     void show(List<Line> lines) {
@@ -102,6 +95,6 @@ public final class CertificateRenewal implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
     }
 }

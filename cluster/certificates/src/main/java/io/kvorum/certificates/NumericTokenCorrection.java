@@ -1,13 +1,13 @@
 package io.kvorum.certificates;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,19 +17,21 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Corrects a server token that YAML parsed as a guessable number, such as Infinity for {@code 12e4567}: if the cluster uses that number,
- * the token is rotated to the configured text. Runs on a virtual thread as soon as the store accepts writes.
+ * the token is rotated to the configured text. Runs in the background as soon as the store accepts writes.
  */
 public final class NumericTokenCorrection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NumericTokenCorrection.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    private final TokenRotation rotation;
-    private final String typed;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     private NumericTokenCorrection(TokenRotation rotation, String typed) {
-        this.rotation = rotation;
-        this.typed = typed;
+        this.task = BackgroundTask.named("numeric-token-correction")
+                .untilSuccess()
+                .backoff(RETRY, RETRY)
+                .expecting(StoreException.class, IOException.class, UncheckedIOException.class)
+                .uninterruptible()
+                .build(() -> correct(rotation, typed));
     }
 
     /** @param given a password or a full token; null for none */
@@ -37,7 +39,7 @@ public final class NumericTokenCorrection implements AutoCloseable {
         String typed = given == null ? "" : ServerToken.parse(given).password();
         var correction = new NumericTokenCorrection(rotation, typed);
         if (numberIn(typed).filter(rotation.password()::equals).isPresent()) {
-            Thread.ofVirtual().name("token-as-typed").start(correction::run);
+            correction.task.start();
         }
         return correction;
     }
@@ -54,33 +56,16 @@ public final class NumericTokenCorrection implements AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            while (!isCorrected() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                // retried
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean isCorrected() {
-        try {
-            List<String> unreached = rotation.rotate(typed);
-            LOG.atWarn()
-                    .addKeyValue("serversNotReached", unreached)
-                    .log(
-                            "replaced a guessable numeric server token with the text in the configuration; joined nodes keep "
-                                    + "working, new nodes need the token in server/token");
-            return true;
-        } catch (StoreException | IOException e) {
-            LOG.atDebug().setCause(e).log("failed to rotate the server token, retrying");
-            return false;
-        }
+    private static void correct(TokenRotation rotation, String typed) throws IOException {
+        List<String> unreached = rotation.rotate(typed);
+        LOG.atWarn()
+                .addKeyValue("serversNotReached", unreached)
+                .log("replaced a guessable numeric server token with the text in the configuration; joined nodes keep "
+                        + "working, new nodes need the token in server/token");
     }
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

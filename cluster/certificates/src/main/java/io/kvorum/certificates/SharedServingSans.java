@@ -3,57 +3,48 @@ package io.kvorum.certificates;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.pki.PkiException;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Shares the additional SANs of the API server certificate through the store, because a load balancer may route a client to any server.
- * A virtual thread polls for new ones. Thread-safe.
+ * A background task polls for new ones. Thread-safe.
  */
 public final class SharedServingSans implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedServingSans.class);
     private static final String PREFIX = "/kvorum/serving-names/";
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final Store store;
     private final ServingCertificate certificate;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     SharedServingSans(Store store, ServingCertificate certificate) {
         this.store = store;
         this.certificate = certificate;
-        Thread.ofVirtual().name("serving-names").start(this::run);
+        this.task = BackgroundTask.named("shared-sans")
+                .every(POLL_INTERVAL)
+                .expecting(StoreException.class, UncheckedIOException.class, PkiException.class)
+                .uninterruptible()
+                .start(this::poll);
     }
 
-    private void run() {
-        try {
-            do {
-                look();
-            } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void look() {
-        try {
-            var all = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
-            store.range(all, Consistency.SERIALIZABLE)
-                    .answer()
-                    .items()
-                    .forEach(item -> certificate.learn(item.key().bytes().utf8().substring(PREFIX.length())));
-        } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to read the shared API server SANs");
-        }
+    private void poll() {
+        var all = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
+        store.range(all, Consistency.SERIALIZABLE)
+                .answer()
+                .items()
+                .forEach(item -> certificate.learn(item.key().bytes().utf8().substring(PREFIX.length())));
     }
 
     /** Records that a client with a valid token used this name or address. */
@@ -72,6 +63,6 @@ public final class SharedServingSans implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.sql.table.SeenChange;
 import java.io.IOException;
@@ -10,15 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Records the last change that this server saw in a local file, so that the next start detects a database restored from an older backup.
- * Writes on its own thread. Call {@link #start} and {@link #close} once each.
+ * Writes in the background. Call {@link #start} and {@link #close} once each.
  */
 public final class LastSeenChangeFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LastSeenChangeFile.class);
@@ -30,12 +29,19 @@ public final class LastSeenChangeFile implements AutoCloseable {
 
     private final Path file;
     private final SqlStore store;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
     private @Nullable SeenChange written;
 
     public LastSeenChangeFile(Path file, SqlStore store) {
         this.file = file;
         this.store = store;
+        this.task = BackgroundTask.named("last-seen-change")
+                .after(EVERY)
+                .every(EVERY)
+                .backoff(Duration.ofSeconds(1), EVERY)
+                .expecting(UncheckedIOException.class)
+                .uninterruptible()
+                .build(this::write);
     }
 
     /** @throws io.kvorum.store.StoreException while the database is unavailable; the call can be retried */
@@ -53,18 +59,8 @@ public final class LastSeenChangeFile implements AutoCloseable {
     }
 
     public LastSeenChangeFile start() {
-        Thread.ofVirtual().name("seen-change").start(this::run);
+        task.start();
         return this;
-    }
-
-    private void run() {
-        try {
-            while (!closed.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                write();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private synchronized void write() {
@@ -72,20 +68,20 @@ public final class LastSeenChangeFile implements AutoCloseable {
         if (seen == null || seen.equals(written)) {
             return;
         }
+        AtomicFile.write(file, seen + "\n", "rw-------");
+        written = seen;
+    }
+
+    @Override
+    public void close() {
+        task.cancel();
         try {
-            AtomicFile.write(file, seen + "\n", "rw-------");
-            written = seen;
+            write();
         } catch (UncheckedIOException e) {
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())
                     .log(
                             "failed to save the datastore's latest revision; this server may not detect a restored database, so restart the agents after a restore");
         }
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
-        write();
     }
 }

@@ -32,6 +32,8 @@ final class ManifestApplier {
     private final Listener listener;
     /** The last reported failure of each file, so that it is not repeated. */
     private final Map<Path, String> failures = new HashMap<>();
+    /** The files whose last failure was logged but has no Event yet. */
+    private final Set<Path> withoutEvent = new HashSet<>();
 
     ManifestApplier(ManifestApi cluster, DirectoryObjects directory, Listener listener) {
         this.cluster = cluster;
@@ -132,19 +134,23 @@ final class ManifestApplier {
 
     /** Reports that the file could not be applied, unless the same failure was reported last. */
     void reject(Path file, String name, @Nullable Addon addon, String reason) {
-        if (reason.equals(failures.put(file, reason))) {
+        boolean isNew = !reason.equals(failures.put(file, reason));
+        boolean lacksEvent = withoutEvent.remove(file);
+        if (!isNew && !lacksEvent) {
             return;
         }
-        LOG.atWarn()
-                .addKeyValue("file", file)
-                .addKeyValue("reason", reason)
-                .log("failed to apply all objects of a manifest, retrying");
+        if (isNew) {
+            LOG.atWarn()
+                    .addKeyValue("file", file)
+                    .addKeyValue("reason", reason)
+                    .log("failed to apply all objects of a manifest, retrying");
+        }
         try {
             listener.failed(
                     addon == null ? first(name, file) : addon,
                     "Applying manifest at \"%s\" failed: %s".formatted(file, reason));
         } catch (IOException e) {
-            failures.remove(file);
+            withoutEvent.add(file);
         }
     }
 

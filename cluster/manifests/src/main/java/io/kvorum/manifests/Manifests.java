@@ -1,6 +1,10 @@
 package io.kvorum.manifests;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Backoff;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,14 +12,12 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the cluster with a server's manifests directory, on a dedicated thread. Objects removed from a file are pruned; deleting
+ * Reconciles the cluster with a server's manifests directory, in the background. Objects removed from a file are pruned; deleting
  * the whole file keeps its objects, as in K3s. Addon objects record what was applied, so a restart or another server with the same file
  * changes nothing.
  */
@@ -23,83 +25,64 @@ final class Manifests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Manifests.class);
     /** The first retry delay is the polling interval divided by this. */
     private static final int FIRST_RETRY = 60;
+    /** The time allowed for one file. Without a quorum, the request for each of its objects takes until its timeout. */
+    private static final Duration DEADLINE = Duration.ofHours(6);
 
     private final ManifestDirectory directory;
     private final K3sCrdInstaller definitions;
     private final AddonObjects addons;
     private final ManifestApplier application;
-    private final Duration look;
     private final InstantSource clock;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     /** The checksum of each file when it was last fully reconciled. */
     private final Map<Path, String> settled = new HashMap<>();
 
     private boolean isDisabledGone;
-    private @Nullable String directoryFailure;
-    private @Nullable Thread thread;
+    /** The number of consecutive runs that left work for a retry. */
+    private int incompleteRuns;
 
-    /** @param look the polling interval */
+    /** @param interval the polling interval */
     Manifests(
             ManifestDirectory directory,
             K3sCrdInstaller definitions,
             AddonObjects addons,
             ManifestApplier application,
-            Duration look,
+            Duration interval,
             InstantSource clock) {
         this.directory = directory;
         this.definitions = definitions;
         this.addons = addons;
         this.application = application;
-        this.look = look;
         this.clock = clock;
+        var retry = new Backoff(interval.dividedBy(FIRST_RETRY), interval);
+        this.task = BackgroundTask.named("manifests")
+                .every(() -> incompleteRuns == 0 ? interval : retry.after(incompleteRuns))
+                .backoff(retry.first(), retry.most())
+                .deadline(DEADLINE)
+                .expecting(IOException.class, UncheckedIOException.class, InvalidPathException.class)
+                .uninterruptible()
+                .build(() -> incompleteRuns = reconcileAll() ? 0 : incompleteRuns + 1);
     }
 
     void start() {
-        thread = Thread.ofVirtual().name("manifests").start(this::run);
-    }
-
-    private void run() {
-        Duration retry = look.dividedBy(FIRST_RETRY);
-        Duration wait;
-        try {
-            do {
-                boolean isDone = lookAtAll();
-                wait = isDone ? look : retry;
-                retry = isDone ? look.dividedBy(FIRST_RETRY) : min(retry.multipliedBy(2), look);
-            } while (!closing.await(wait.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+        task.start();
     }
 
     /** @return false if a retry is needed */
-    private boolean lookAtAll() {
-        try {
-            directory.make();
-            if (!definitions.areServed()) {
-                return false;
-            }
-            Map<String, Addon> known = addons.all();
-            boolean isAllDone = removeDisabled(known);
-            List<Path> files = directory.files();
-            for (Map.Entry<Path, String> file : directory.addons(files, known).entrySet()) {
-                isAllDone &= closing.getCount() == 0 || lookAt(file.getKey(), file.getValue(), known);
-            }
-            settled.keySet().retainAll(files);
-            directoryFailure = null;
-            return isAllDone;
-        } catch (IOException | RuntimeException e) {
-            String reason = String.valueOf(e.getMessage());
-            if (!reason.equals(directoryFailure)) {
-                LOG.atWarn().addKeyValue("reason", reason).log("failed to reconcile the manifests");
-            }
-            directoryFailure = reason;
+    private boolean reconcileAll() throws IOException {
+        directory.make();
+        if (!definitions.areServed()) {
             return false;
         }
+        Map<String, Addon> known = addons.all();
+        boolean isAllDone = removeDisabled(known);
+        List<Path> files = directory.files();
+        for (Map.Entry<Path, String> file : directory.addons(files, known).entrySet()) {
+            isAllDone &= task.isClosed() || reconcile(file.getKey(), file.getValue(), known);
+            task.progressed();
+        }
+        settled.keySet().retainAll(files);
+        return isAllDone;
     }
 
     /** Deletes the objects of files named by {@code --disable}. The files remain. */
@@ -117,7 +100,7 @@ final class Manifests implements AutoCloseable {
         return isDisabledGone;
     }
 
-    private boolean lookAt(Path path, String name, Map<String, Addon> known) {
+    private boolean reconcile(Path path, String name, Map<String, Addon> known) {
         @Nullable Addon addon = known.get(name);
         @Nullable ManifestFile file;
         try {
@@ -167,14 +150,6 @@ final class Manifests implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
-        Thread running = thread;
-        if (running != null) {
-            try {
-                running.join(Duration.ofSeconds(5));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        task.close();
     }
 }

@@ -5,21 +5,20 @@ import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lists the running API servers. As upstream does, each keeps its address in a key with a lease, which expires when the server fails. A
- * virtual thread renews the lease. Thread-safe.
+ * background task renews the lease. Thread-safe.
  */
 final class ApiServerLeases implements ApiServerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerLeases.class);
@@ -32,7 +31,7 @@ final class ApiServerLeases implements ApiServerAddresses {
     private final EmbeddedStore store;
     private final String address;
     private final LeaseId lease;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     /** True if this server's key has been written. A lease may have been granted although its key could not be written. */
     private boolean isAnnounced;
 
@@ -40,35 +39,24 @@ final class ApiServerLeases implements ApiServerAddresses {
         this.store = store;
         this.address = address;
         this.lease = new LeaseId(random.nextLong(1, Long.MAX_VALUE));
-        Thread.ofVirtual().name("api-server-lease").start(this::run);
-    }
-
-    private void run() {
-        try {
-            do {
-                renew();
-            } while (!closing.await(RENEW_EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        this.task = BackgroundTask.named("api-server-lease")
+                .every(RENEW_EVERY)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .start(this::renew);
     }
 
     private void renew() {
         try {
-            try {
-                store.leases().keepAlive(lease);
-            } catch (StoreException.LeaseNotFound none) {
-                isAnnounced = false;
-                store.leases().grant(lease, TTL_SECONDS, AuthCheck.ANYONE);
-            }
-            if (!isAnnounced) {
-                var put =
-                        new Operation.Put(Key.of(PREFIX + address), Bytes.utf8(document()), lease, false, false, false);
-                store.txn(new Operation.Txn(List.of(), List.of(put), List.of()));
-                isAnnounced = true;
-            }
-        } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to renew the API server identity lease");
+            store.leases().keepAlive(lease);
+        } catch (StoreException.LeaseNotFound none) {
+            isAnnounced = false;
+            store.leases().grant(lease, TTL_SECONDS, AuthCheck.ANYONE);
+        }
+        if (!isAnnounced) {
+            var put = new Operation.Put(Key.of(PREFIX + address), Bytes.utf8(document()), lease, false, false, false);
+            store.txn(new Operation.Txn(List.of(), List.of(put), List.of()));
+            isAnnounced = true;
         }
     }
 
@@ -98,7 +86,7 @@ final class ApiServerLeases implements ApiServerAddresses {
     /** A graceful shutdown removes the address immediately. */
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
         try {
             store.leases().revoke(lease, AuthCheck.ANYONE);
         } catch (StoreException e) {

@@ -5,6 +5,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -31,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Lists the API servers that share an external datastore. Each server periodically rewrites its record under upstream's key, and a
  * server whose record stops changing is considered down. This class counts the polls that find a record unchanged, not the elapsed time,
- * so a datastore outage removes no server. Writes on a virtual thread. Thread-safe.
+ * so a datastore outage removes no server. Writes in the background. Thread-safe.
  */
 final class ApiServerRecords implements ApiServerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerRecords.class);
@@ -42,7 +41,7 @@ final class ApiServerRecords implements ApiServerAddresses {
     private final Store store;
     private final String address;
     private final MemberIdentity self;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     private volatile Map<String, Sighting> sightings = Map.of();
 
     /** A record, and the number of polls that found it unchanged. */
@@ -52,32 +51,25 @@ final class ApiServerRecords implements ApiServerAddresses {
         this.store = store;
         this.address = address;
         this.self = self;
+        // Faster retries would count more polls than the other servers have had time to write.
+        this.task = BackgroundTask.named("api-server-record")
+                .every(EVERY)
+                .backoff(EVERY, EVERY)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(this::renew);
     }
 
     ApiServerRecords start() {
-        Thread.ofVirtual().name("api-server-record").start(this::run);
+        task.start();
         return this;
-    }
-
-    private void run() {
-        try {
-            do {
-                renew();
-            } while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Writes this server's record and reads the others, once. */
     void renew() {
-        try {
-            var put = new Operation.Put(Key.of(PREFIX + address), Bytes.utf8(document()));
-            store.txn(new Operation.Txn(List.of(), List.of(put), List.of()));
-            look();
-        } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to renew the API server endpoint record");
-        }
+        var put = new Operation.Put(Key.of(PREFIX + address), Bytes.utf8(document()));
+        store.txn(new Operation.Txn(List.of(), List.of(put), List.of()));
+        look();
     }
 
     /** An Endpoints object, in upstream's format. */
@@ -164,7 +156,7 @@ final class ApiServerRecords implements ApiServerAddresses {
     /** A graceful shutdown removes the address immediately. */
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
         try {
             var delete = new Operation.DeleteRange(KeyRange.single(Key.of(PREFIX + address)), false);
             store.txn(new Operation.Txn(List.of(), List.of(delete), List.of()));

@@ -21,7 +21,7 @@ record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure
         }
         MemberId id = member.get().id();
         if (id.equals(store.upkeep().self())) {
-            return !isHandedOn(id);
+            return !isHandedOn(id, node);
         }
         store.members().remove(id);
         LOG.atWarn()
@@ -35,12 +35,12 @@ record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure
      * Returns true if the removal of this server's member is left to the next leader. The leader does not remove itself, unless there is
      * no other member.
      */
-    private boolean isHandedOn(MemberId self) {
+    private boolean isHandedOn(MemberId self, String node) {
         Optional<ClusterMember> next = store.members().all().stream()
                 .filter(one -> !one.id().equals(self) && !one.isLearner())
                 .findFirst();
         if (next.isEmpty()) {
-            LOG.atWarn().addKeyValue("member", self).log("not removing the only etcd member");
+            LOG.atWarn().addKeyValue("node", node).addKeyValue("member", self).log("not removing the only etcd member");
             return false;
         }
         store.upkeep().moveLeader(next.get().id());

@@ -3,6 +3,8 @@ package io.kvorum.membership;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -10,29 +12,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a list of the other servers outside the store, so that a server whose store was deleted rejoins its cluster instead of creating
- * a second one. Written by a virtual thread.
+ * a second one. Written in the background.
  */
 public final class KnownServersFile implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownServersFile.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    private static final Duration SAVE_INTERVAL = Duration.ofSeconds(5);
 
     private final Path file;
     private final EmbeddedStore store;
     private final MemberIdentity self;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     public KnownServersFile(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
         this.file = in(serverDirectory);
         this.store = store;
         this.self = self;
-        Thread.ofVirtual().name("known-servers").start(this::run);
+        this.task = BackgroundTask.named("known-servers")
+                .every(SAVE_INTERVAL)
+                .expecting(StoreException.class, IOException.class, UncheckedIOException.class)
+                .uninterruptible()
+                .start(this::save);
     }
 
     static Path in(Path serverDirectory) {
@@ -54,25 +55,11 @@ public final class KnownServersFile implements AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            do {
-                note();
-            } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void note() {
+    private void save() throws IOException {
         List<String> others = otherServers(store, self);
         String text = "%016x\n%s\n".formatted(self.clusterId(), String.join("\n", others));
-        try {
-            if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-                AtomicFile.write(file, text, "rw-------");
-            }
-        } catch (IOException | UncheckedIOException e) {
-            LOG.atWarn().setCause(e).log("failed to save the list of known servers");
+        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+            AtomicFile.write(file, text, "rw-------");
         }
     }
 
@@ -100,6 +87,6 @@ public final class KnownServersFile implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

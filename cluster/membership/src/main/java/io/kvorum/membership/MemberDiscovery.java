@@ -1,5 +1,6 @@
 package io.kvorum.membership;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.MemberId;
 import java.io.IOException;
@@ -9,21 +10,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets members find each other if their addresses changed while all were down. A member without a leader broadcasts its address, and the
- * other members try that address too. A wrong address is harmless, because members authenticate each other. Runs two threads.
+ * other members try that address too. A wrong address is harmless, because members authenticate each other. Thread-safe.
  */
 public final class MemberDiscovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
@@ -35,8 +34,11 @@ public final class MemberDiscovery implements AutoCloseable {
     private final byte[] secret;
     private final Supplier<Leadership> leadership;
     private final BiConsumer<MemberId, InetSocketAddress> heard;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final List<DatagramSocket> sockets = new ArrayList<>();
+    private final BackgroundTask receiver;
+    private final BackgroundTask announcer;
+    private volatile @Nullable InetSocketAddress destination;
+    /** Guarded by this. */
+    private @Nullable DatagramSocket socket;
 
     /** @param secret known only to this cluster's servers */
     public MemberDiscovery(
@@ -48,6 +50,16 @@ public final class MemberDiscovery implements AutoCloseable {
         this.secret = secret.clone();
         this.leadership = leadership;
         this.heard = heard;
+        this.receiver = BackgroundTask.named("member-discovery")
+                .continuously()
+                .expecting(IOException.class)
+                .onPlatformThread()
+                .build(this::receive);
+        this.announcer = BackgroundTask.named("member-announcement")
+                .every(EVERY)
+                .backoff(EVERY, EVERY)
+                .expecting(IOException.class)
+                .build(this::announce);
     }
 
     /** Does nothing on a network without broadcast. */
@@ -72,15 +84,24 @@ public final class MemberDiscovery implements AutoCloseable {
 
     /** @param place a broadcast address */
     void callInto(InetSocketAddress place) throws IOException {
-        var ear = new DatagramSocket(null);
-        sockets.add(ear);
-        ear.setReuseAddress(true);
-        ear.bind(place); // a socket bound to a broadcast address can only receive, so sending needs a second one
-        var voice = new DatagramSocket(new InetSocketAddress(own.address().getAddress(), 0));
-        sockets.add(voice);
-        voice.setBroadcast(true);
-        Thread.ofPlatform().daemon().name("member-search-hear").start(() -> hear(ear));
-        Thread.ofVirtual().name("member-search-call").start(() -> call(voice, place));
+        destination = place;
+        var _ = socket();
+        receiver.start();
+        announcer.start();
+    }
+
+    /** Returns the receiving socket, and binds a new one if a failure has closed it. */
+    private synchronized DatagramSocket socket() throws IOException {
+        if (receiver.isClosed()) {
+            throw new SocketException("member discovery has stopped");
+        }
+        if (socket == null || !socket.isBound() || socket.isClosed()) {
+            closeSocket();
+            socket = new DatagramSocket(null);
+            socket.setReuseAddress(true);
+            socket.bind(destination);
+        }
+        return socket;
     }
 
     private static Optional<InetAddress> broadcast(InetAddress address) throws IOException {
@@ -110,41 +131,27 @@ public final class MemberDiscovery implements AutoCloseable {
                 ByteBuffer.allocate(Integer.BYTES).putInt(all).array()));
     }
 
-    private void call(DatagramSocket via, InetSocketAddress place) {
-        byte[] words = own.sealed(secret);
-        try {
-            do {
-                if (leadership.get().leader() == null) {
-                    send(via, new DatagramPacket(words, words.length, place));
-                }
-            } while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void announce() throws IOException {
+        if (leadership.get().leader() != null) {
+            return;
+        }
+        byte[] bytes = own.sealed(secret);
+        // A socket that is bound to a broadcast address can only receive.
+        try (var sender = new DatagramSocket(new InetSocketAddress(own.address().getAddress(), 0))) {
+            sender.setBroadcast(true);
+            sender.send(new DatagramPacket(bytes, bytes.length, destination));
         }
     }
 
-    private static void send(DatagramSocket via, DatagramPacket packet) {
-        try {
-            via.send(packet);
-        } catch (IOException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to broadcast the member announcement");
-        }
-    }
-
-    private void hear(DatagramSocket from) {
-        byte[] space = new byte[MemberAnnouncement.MAX_BYTES];
-        while (closing.getCount() > 0) {
-            var packet = new DatagramPacket(space, space.length);
-            try {
-                from.receive(packet);
-            } catch (IOException e) {
-                if (closing.getCount() > 0) {
-                    LOG.atWarn().addKeyValue("reason", e.getMessage()).log("stopped receiving member announcements");
-                }
-                return;
-            }
-            heard(space, packet.getLength());
-        }
+    private void receive() throws IOException {
+        DatagramSocket from = socket();
+        var packet = new DatagramPacket(new byte[MemberAnnouncement.MAX_BYTES], MemberAnnouncement.MAX_BYTES);
+        receiver.progressed();
+        receiver.idle(() -> {
+            from.receive(packet);
+            return packet;
+        });
+        heard(packet.getData(), packet.getLength());
     }
 
     void heard(byte[] bytes, int length) {
@@ -162,7 +169,15 @@ public final class MemberDiscovery implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
-        sockets.forEach(DatagramSocket::close);
+        announcer.cancel();
+        receiver.cancel();
+        closeSocket();
+    }
+
+    /** Visible for tests. */
+    synchronized void closeSocket() {
+        if (socket != null) {
+            socket.close();
+        }
     }
 }

@@ -7,17 +7,16 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.store.StoreException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes an etcd member when its Node is deleted or has K3s's removal annotation. Runs on the leader. A finalizer keeps the Node until
@@ -28,7 +27,6 @@ public final class MemberRemoval implements AutoCloseable {
     static final String REMOVE_ANNOTATION = "etcd.k3s.cattle.io/remove";
     static final String REMOVED_ANNOTATION = "etcd.k3s.cattle.io/removed-node-name";
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemberRemoval.class);
     private static final String FINALIZER = "wrangler.cattle.io/managed-etcd-controller";
     /**
      * The finalizers that are removed from a deleted Node. They include K3s's finalizer, which nothing else would remove after a
@@ -43,7 +41,7 @@ public final class MemberRemoval implements AutoCloseable {
     /** The queue of Node changes, which may contain a Node several times. If the queue is full, the Node is handled at its next change. */
     private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>(4096);
 
-    private final Thread thread;
+    private final BackgroundTask task;
 
     record Change(String node, boolean isGone) {}
 
@@ -74,7 +72,12 @@ public final class MemberRemoval implements AutoCloseable {
                 changes.offer(new Change(after.getMetadata().getName(), false));
             }
         });
-        this.thread = Thread.ofVirtual().name("member-sync").start(this::run);
+        this.task = BackgroundTask.named("member-removal")
+                .continuously()
+                .backoff(RETRY, RETRY)
+                .expecting(IOException.class)
+                .build(this::handleNext);
+        task.start();
     }
 
     private static boolean concernsUs(Node node) {
@@ -98,23 +101,23 @@ public final class MemberRemoval implements AutoCloseable {
                 && !annotation(node, REMOVED_ANNOTATION).equals(memberOf(node));
     }
 
-    private void run() {
+    /** A failed change goes to the end of the queue, so that it does not block the others. */
+    private void handleNext() throws IOException, InterruptedException {
+        if (changes.isEmpty()) {
+            task.progressed();
+        }
+        Change change = task.idle(changes::take);
+        boolean isHandled = false;
         try {
-            while (true) {
-                Change change = changes.take();
-                try {
-                    look(change);
-                } catch (KubernetesClientException | StoreException e) {
-                    LOG.atWarn()
-                            .addKeyValue("node", change.node())
-                            .addKeyValue("reason", e.getMessage())
-                            .log("failed to reconcile an etcd member with its node, retrying");
-                    TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
-                    changes.offer(change);
-                }
+            look(change);
+            isHandled = true;
+        } catch (KubernetesClientException | StoreException e) {
+            throw new IOException(
+                    "failed to reconcile the etcd member of node %s: %s".formatted(change.node(), e.getMessage()), e);
+        } finally {
+            if (!isHandled) {
+                changes.offer(change);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -174,6 +177,6 @@ public final class MemberRemoval implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        task.cancel();
     }
 }

@@ -2,6 +2,8 @@ package io.kvorum.membership;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +14,8 @@ import org.slf4j.LoggerFactory;
 public final class RetryingRequest {
     private static final Logger LOG = LoggerFactory.getLogger(RetryingRequest.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
-    /** The interval between log messages: frequent enough to follow, and rare enough for a week-long outage. */
-    private static final Duration SAY_AGAIN = Duration.ofSeconds(30);
+    /** Each distinct reason is logged once, up to this number per request. */
+    private static final int MAX_LOGGED_REASONS = 8;
 
     /** A request. A transient error is treated as no response. */
     public interface Request<T> {
@@ -50,12 +52,15 @@ public final class RetryingRequest {
      */
     public <T> T send(String what, Request<T> request) throws InterruptedException, Unanswered {
         long begun = System.nanoTime();
-        long told = begun;
-        String last = "";
+        Set<String> logged = new HashSet<>();
         do {
             String reason;
             try {
-                return request.send();
+                T response = request.send();
+                if (!logged.isEmpty()) {
+                    LOG.atInfo().addKeyValue("subject", what).log("the request succeeded after retries");
+                }
+                return response;
             } catch (IOException failure) {
                 reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
             } catch (SupervisorRejected rejection) {
@@ -64,14 +69,12 @@ public final class RetryingRequest {
                 }
                 reason = String.valueOf(rejection.getMessage());
             }
-            if (!reason.equals(last) || System.nanoTime() - told > SAY_AGAIN.toNanos()) {
-                told = System.nanoTime();
+            if (logged.size() < MAX_LOGGED_REASONS && logged.add(reason)) {
                 LOG.atWarn()
-                        .addKeyValue("aim", what)
+                        .addKeyValue("subject", what)
                         .addKeyValue("reason", reason)
                         .log("the request failed on all servers, retrying");
             }
-            last = reason;
             if (limit != null && System.nanoTime() - begun > limit.toNanos()) {
                 throw new Unanswered(reason);
             }

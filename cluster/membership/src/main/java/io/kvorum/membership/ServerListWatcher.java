@@ -6,25 +6,22 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.InformerScope;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.serverconnection.balancer.ServerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Reports the cluster's servers, from the endpoints of the Service {@code kubernetes}. Runs on dedicated threads until it is closed. */
+/** Reports the cluster's servers, from the endpoints of the Service {@code kubernetes}. Runs in the background until it is closed. */
 public final class ServerListWatcher implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerListWatcher.class);
     private static final Duration FIRST_LIST = Duration.ofSeconds(30);
     private static final String SERVICE = "kubernetes";
 
     private final Consumer<List<ServerAddress>> told;
     private final Informers informers;
     private final Informer<EndpointSlice> slices;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     /** @param client authorized to read endpoints */
     public ServerListWatcher(KubernetesClient client, Consumer<List<ServerAddress>> told) {
@@ -32,20 +29,18 @@ public final class ServerListWatcher implements AutoCloseable {
         this.informers = new Informers(client);
         this.slices = informers.of(EndpointSlice.class, InformerScope.namespace("default"));
         slices.onChange((before, after) -> tell());
+        this.task =
+                BackgroundTask.named("server-list").every(Duration.ofSeconds(1)).build(this::awaitFirstList);
     }
 
     public void start() {
-        Thread.ofVirtual().name("server-list").start(this::run);
+        task.start();
     }
 
-    private void run() {
-        try {
-            while (closing.getCount() > 0 && !informers.start(FIRST_LIST)) {
-                LOG.atDebug().log("cannot read the list of servers yet");
-            }
+    private void awaitFirstList() throws InterruptedException {
+        if (task.idle(() -> informers.start(FIRST_LIST))) {
             tell();
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
+            task.cancel();
         }
     }
 
@@ -74,7 +69,7 @@ public final class ServerListWatcher implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.close();
         informers.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.membership;
 
+import io.kvorum.model.task.Threads;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public final class SupervisorClient implements AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(Trust.clientContext(trust, identity))
                 .connectTimeout(CONNECT_LIMIT)
-                .executor(task -> Thread.ofVirtual().name("supervisor-client").start(task))
+                .executor(task -> Threads.start("supervisor-client", task))
                 .build();
     }
 

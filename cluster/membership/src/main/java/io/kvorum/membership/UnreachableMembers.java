@@ -6,6 +6,7 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
@@ -16,8 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns about unreachable etcd members that have no Node. Such members are not visible anywhere else, but they count towards quorum, so
- * an operator must decide whether to remove them. Runs on the leader, on a virtual thread.
+ * an operator must decide whether to remove them. Runs on the leader, in the background.
  */
 public final class UnreachableMembers implements AutoCloseable {
     public static final String REASON = "EtcdMemberGone";
@@ -56,11 +55,17 @@ public final class UnreachableMembers implements AutoCloseable {
     private final Sight sight;
     private final InstantSource clock;
     private final SortedMap<MemberId, Suspicion> suspicions = new TreeMap<>(Comparator.comparingLong(MemberId::value));
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     UnreachableMembers(Sight sight, InstantSource clock) {
         this.sight = sight;
         this.clock = clock;
+        this.task = BackgroundTask.named("unreachable-members")
+                .after(EVERY)
+                .every(EVERY)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(this::look);
     }
 
     /** Starts monitoring the members. This server must be the leader. */
@@ -79,39 +84,23 @@ public final class UnreachableMembers implements AutoCloseable {
     }
 
     UnreachableMembers start() {
-        Thread.ofVirtual().name("unreachable-members").start(this::run);
+        task.start();
         return this;
-    }
-
-    private void run() {
-        try {
-            while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                look();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Checks all members once. */
     void look() {
-        try {
-            List<ClusterMember> members = sight.members().get();
-            Set<String> nodes = sight.nodes().get();
-            suspicions
-                    .keySet()
-                    .retainAll(members.stream().map(ClusterMember::id).toList());
-            for (ClusterMember member : members) {
-                boolean isSeen = nodes.contains(EtcdMemberManager.nodeOf(member.name()))
-                        || sight.answers().test(member);
-                if (isSeen) {
-                    suspicions.remove(member.id());
-                } else {
-                    suspect(member);
-                }
+        List<ClusterMember> members = sight.members().get();
+        Set<String> nodes = sight.nodes().get();
+        suspicions.keySet().retainAll(members.stream().map(ClusterMember::id).toList());
+        for (ClusterMember member : members) {
+            boolean isSeen = nodes.contains(EtcdMemberManager.nodeOf(member.name()))
+                    || sight.answers().test(member);
+            if (isSeen) {
+                suspicions.remove(member.id());
+            } else {
+                suspect(member);
             }
-        } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to check for unreachable members");
         }
     }
 
@@ -137,6 +126,6 @@ public final class UnreachableMembers implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

@@ -104,6 +104,20 @@ class MemberDiscoveryTest {
         }
     }
 
+    @Test
+    void announcementsAreReceivedAgainAfterTheSocketWasClosed() throws Exception {
+        var atFirst = new LinkedBlockingQueue<MemberId>();
+        var place = new InetSocketAddress("127.255.255.255", freePort());
+        try (MemberDiscovery first = searching(1, atFirst);
+                MemberDiscovery second = searching(2, new LinkedBlockingQueue<>())) {
+            first.callInto(place);
+            first.closeSocket();
+            second.callInto(place);
+
+            assertThat(atFirst.poll(20, TimeUnit.SECONDS)).isEqualTo(new MemberId(2));
+        }
+    }
+
     private static MemberDiscovery searching(long member, BlockingQueue<MemberId> found) {
         return new MemberDiscovery(
                 announcement(CLUSTER, member, "127.0.0.1"),

@@ -1,5 +1,6 @@
 package io.kvorum.secretsencryption;
 
+import io.kvorum.model.task.Threads;
 import io.kvorum.secretsencryption.EncryptionConfiguration.NamedKey;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
@@ -101,7 +102,7 @@ final class KeyRotation implements AutoCloseable {
                 throw wrongStage(now);
             }
             EncryptionState active = beginRewriting(now, isForced);
-            Thread.ofVirtual().name("secrets-reencryption").start(() -> finishInBackground(active, keepsKeys));
+            Threads.start("secrets-reencryption", () -> finishInBackground(active, keepsKeys));
             isBegun = true;
         } finally {
             if (!isBegun) {

@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -51,6 +52,8 @@ public final class SecretsAtRest implements ValueEncryption {
     private final RandomGenerator random;
     /** Ensures that states are written to disk in order. */
     private final ReentrantLock adopting = new ReentrantLock();
+
+    private final AtomicBoolean isWriteFailing = new AtomicBoolean();
 
     private volatile EncryptionKeys keys;
     /** The state on disk. */
@@ -231,8 +234,13 @@ public final class SecretsAtRest implements ValueEncryption {
                 files.write(state);
             }
             onDisk = state;
+            if (isWriteFailing.getAndSet(false)) {
+                LOG.atInfo().log("wrote the secrets encryption keys to disk");
+            }
         } catch (UncheckedIOException e) {
-            LOG.atError().setCause(e).log("failed to write the secrets encryption keys to disk, retrying");
+            if (!isWriteFailing.getAndSet(true)) {
+                LOG.atError().setCause(e).log("failed to write the secrets encryption keys to disk, retrying");
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.store.Consistency;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Publishes and reads each server's report of the encryption keys on its disk, so that a rotation can wait for all servers. Polls the
- * encryption state on a virtual thread. Thread-safe.
+ * encryption state in the background. Thread-safe.
  */
 final class ServerKeyReports implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKeyReports.class);
@@ -38,15 +37,17 @@ final class ServerKeyReports implements AutoCloseable {
      */
     private static final String PREFIX = "/kvorum/secrets-encryption-servers/";
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration ASK_EVERY = Duration.ofMillis(50);
 
     private final Store store;
     private final SecretsAtRest secrets;
     private final Self self;
     private final Supplier<List<ClusterMember>> members;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
     private volatile String told = "";
+    /** Used only by the task. */
+    private boolean isSealed;
 
     /**
      * This server.
@@ -60,10 +61,16 @@ final class ServerKeyReports implements AutoCloseable {
         this.secrets = secrets;
         this.self = self;
         this.members = members;
+        this.task = BackgroundTask.named("secrets-encryption-keys")
+                .every(POLL_INTERVAL)
+                .backoff(POLL_INTERVAL, POLL_INTERVAL)
+                .expecting(StoreException.class, KeyChangeRejected.class)
+                .uninterruptible()
+                .build(this::poll);
     }
 
     ServerKeyReports start() {
-        Thread.ofVirtual().name("secrets-encryption").start(this::run);
+        task.start();
         return this;
     }
 
@@ -71,27 +78,13 @@ final class ServerKeyReports implements AutoCloseable {
         return self.node();
     }
 
-    private void run() {
-        boolean isSealed = false;
-        try {
-            do {
-                try {
-                    boolean wasSealed = isSealed;
-                    isSealed = look() == SecretsAtRest.Look.SEALED;
-                    if (isSealed && !wasSealed) {
-                        LOG.atError()
-                                .log(
-                                        "this server's token cannot decrypt the new secrets encryption keys; copy server/token from "
-                                                + "another server and restart");
-                    }
-                } catch (StoreException | KeyChangeRejected e) {
-                    LOG.atDebug()
-                            .addKeyValue("reason", e.getMessage())
-                            .log("failed to check for new secrets encryption keys");
-                }
-            } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void poll() {
+        boolean wasSealed = isSealed;
+        isSealed = look() == SecretsAtRest.Look.SEALED;
+        if (isSealed && !wasSealed) {
+            LOG.atError()
+                    .log("this server's token cannot decrypt the new secrets encryption keys; copy server/token from "
+                            + "another server and restart");
         }
     }
 
@@ -154,7 +147,8 @@ final class ServerKeyReports implements AutoCloseable {
         List<String> missing = behind(state.revision());
         try {
             while (!missing.isEmpty() && System.nanoTime() < end) {
-                if (closing.await(ASK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+                Thread.sleep(ASK_EVERY);
+                if (task.isClosed()) {
                     throw new KeyChangeRejected("this server is shutting down");
                 }
                 missing = behind(state.revision());
@@ -222,6 +216,6 @@ final class ServerKeyReports implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }

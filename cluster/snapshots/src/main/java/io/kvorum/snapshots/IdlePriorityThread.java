@@ -1,5 +1,6 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.model.task.Threads;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -36,7 +37,7 @@ final class IdlePriorityThread {
             giveWay();
             return work.get();
         });
-        Thread thread = Thread.ofPlatform().name(name).daemon().start(task);
+        Thread thread = Threads.startPlatform(name, task);
         boolean isInterrupted = false;
         try {
             while (true) {

@@ -1,5 +1,6 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.model.task.Threads;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
@@ -40,7 +41,7 @@ final class NewestSnapshot {
     /** Starts a listing unless one is in progress. A blocked file operation would occupy the carrier of a virtual thread. */
     synchronized Thread refresh() {
         if (listing == null || !listing.isAlive()) {
-            listing = Thread.ofPlatform().name("snapshot-list").daemon().start(this::list);
+            listing = Threads.startPlatform("snapshot-list", this::list);
         }
         return listing;
     }

@@ -1,19 +1,21 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshots.RestoreTestResult.Outcome;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Tests the newest snapshot once per interval, on a dedicated thread. After a failed or skipped test, it also tests the next new
+ * Tests the newest snapshot once per interval, in the background. After a failed or skipped test, it also tests the next new
  * snapshot, so that an operator can confirm a fix.
  */
 final class RestoreTestSchedule implements AutoCloseable {
@@ -32,14 +34,16 @@ final class RestoreTestSchedule implements AutoCloseable {
     /** The minimum time between two early tests, because a script may save a snapshot every few minutes. */
     private static final Duration RETRY_PAUSE = Duration.ofHours(1);
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    /** A test runs at idle priority, so it can take hours on a busy host. */
+    private static final Duration DEADLINE = Duration.ofDays(1);
 
     private final Duration interval;
     private final Parts parts;
     private final InstantSource clock;
+    private final BackgroundTask task;
     private Instant lastRetry = Instant.EPOCH;
-    private volatile boolean isClosed;
-    private volatile @Nullable Thread thread;
+    private boolean isScratchDeleted;
+    private long nextCheckNanos;
 
     /** The schedule's dependencies. */
     record Parts(RestoreTester tester, NewestSnapshot newest, SnapshotHistory history, SnapshotObserver observer) {}
@@ -49,28 +53,33 @@ final class RestoreTestSchedule implements AutoCloseable {
         this.interval = interval;
         this.parts = parts;
         this.clock = clock;
+        this.task = BackgroundTask.named("restore-test")
+                .every(() -> Duration.ofNanos(nextCheckNanos - System.nanoTime()))
+                .deadline(DEADLINE)
+                .expecting(UncheckedIOException.class, SnapshotInaccessible.class)
+                .build(this::check);
     }
 
     void start() {
-        thread = Thread.ofVirtual().name("restore-test-schedule").start(this::run);
+        task.start();
     }
 
-    private void run() {
-        Duration pause = parts.tester().deleteScratch() ? DELAY_AFTER_KILL : STARTUP_DELAY;
-        try {
-            while (interval.isPositive() && !isClosed) {
-                Thread.sleep(pause.compareTo(interval) < 0 ? pause : interval);
-                pause = CHECK_INTERVAL;
-                try {
-                    testIfDue();
-                } catch (RuntimeException e) {
-                    pause = RETRY_PAUSE;
-                    LOG.atWarn().setCause(e).log("failed to start a restore test");
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void check() {
+        if (!isScratchDeleted) {
+            checkAfter(parts.tester().deleteScratch() ? DELAY_AFTER_KILL : STARTUP_DELAY);
+            isScratchDeleted = true;
         }
+        if (!interval.isPositive()) {
+            task.cancel();
+        } else if (System.nanoTime() - nextCheckNanos >= 0) {
+            checkAfter(RETRY_PAUSE); // A test that throws is too expensive to repeat after a short backoff.
+            testIfDue();
+            checkAfter(CHECK_INTERVAL);
+        }
+    }
+
+    private void checkAfter(Duration pause) {
+        nextCheckNanos = System.nanoTime() + (pause.compareTo(interval) < 0 ? pause : interval).toNanos();
     }
 
     void testIfDue() {
@@ -102,7 +111,7 @@ final class RestoreTestSchedule implements AutoCloseable {
         RestoreTestResult result = parts.tester().test(snapshot);
         boolean isPassed = result.outcome() == Outcome.PASSED;
         // A shutdown, or the deletion of the snapshot during the test, says nothing about the snapshot.
-        if (isClosed || (!isPassed && !Files.exists(snapshot.file()))) {
+        if (task.isClosed() || (!isPassed && !Files.exists(snapshot.file()))) {
             return;
         }
         if (isPassed) {
@@ -126,18 +135,6 @@ final class RestoreTestSchedule implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
-        Thread running = thread;
-        if (running == null) {
-            return;
-        }
-        running.interrupt();
-        try {
-            if (!running.join(STOP_TIMEOUT)) {
-                LOG.atWarn().log("a restore test is still in progress at shutdown; the next start cleans it up");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
     }
 }

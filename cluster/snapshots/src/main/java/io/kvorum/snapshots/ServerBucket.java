@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -31,6 +32,8 @@ final class ServerBucket {
     private final ReentrantLock uploading = new ReentrantLock();
     /** The token hashes of the snapshots in S3, keyed by location. */
     private final Map<String, String> tokenHashes = new ConcurrentHashMap<>();
+    /** Listings repeat during an outage, so only the first failure is logged. */
+    private final AtomicBoolean isListingFailing = new AtomicBoolean();
 
     ServerBucket(SnapshotSettings settings, String node, S3ConfigSecret secret) {
         this.settings = settings;
@@ -81,13 +84,19 @@ final class ServerBucket {
     }
 
     Result list(BucketRequest request) {
-        return work(request, (bucket, options) -> {
+        Result result = attempt(request, (bucket, options) -> {
             List<BucketSnapshot> found = bucket.list();
             fetchTokenHashes(found, bucket);
             return found.stream()
                     .map(each -> each.withTokenHash(tokenHashes.getOrDefault(each.location(), "")))
                     .toList();
         });
+        if (result.failure().isPresent() && !isListingFailing.getAndSet(true)) {
+            logFailure(result);
+        } else if (result.location().isPresent() && isListingFailing.getAndSet(false)) {
+            LOG.atInfo().log("the snapshots in S3 can be listed again");
+        }
+        return result;
     }
 
     /** Fetches each hash once, because snapshots are immutable: newest first, a few per call. */
@@ -128,6 +137,18 @@ final class ServerBucket {
     }
 
     private Result work(BucketRequest request, BiFunction<S3Bucket, S3Options, List<BucketSnapshot>> work) {
+        Result result = attempt(request, work);
+        logFailure(result);
+        return result;
+    }
+
+    private static void logFailure(Result result) {
+        result.failure()
+                .ifPresent(
+                        reason -> LOG.atError().addKeyValue("reason", reason).log("an S3 snapshot operation failed"));
+    }
+
+    private Result attempt(BucketRequest request, BiFunction<S3Bucket, S3Options, List<BucketSnapshot>> work) {
         if (!request.isWanted().orElse(settings.isForS3())) {
             return Result.NONE;
         }
@@ -137,7 +158,6 @@ final class ServerBucket {
                 return new Result(work.apply(bucket, options), Optional.of(bucket.location()), Optional.empty());
             }
         } catch (BucketFailure | SnapshotOperationFailed | IllegalArgumentException e) {
-            LOG.atError().addKeyValue("reason", e.getMessage()).log("an S3 snapshot operation failed");
             return new Result(List.of(), Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
         }
     }

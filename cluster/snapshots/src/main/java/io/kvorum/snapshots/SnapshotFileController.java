@@ -1,9 +1,11 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.s3.BucketSnapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,25 +16,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps the {@code ETCDSnapshotFile} objects and Events in sync with the snapshots. Thread-safe. A dedicated thread does the work, so an
+ * Keeps the {@code ETCDSnapshotFile} objects and Events in sync with the snapshots. Thread-safe. A background task does the work, so an
  * unavailable API server never delays a save.
  */
 public final class SnapshotFileController implements SnapshotObserver, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFileController.class);
     private static final String FILES = "/apis/k3s.cattle.io/v1/etcdsnapshotfiles";
     /** The resync interval, because users may delete files manually. */
-    private static final Duration LOOK_AGAIN = Duration.ofMinutes(10);
+    private static final Duration RESYNC_INTERVAL = Duration.ofMinutes(10);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
+    /** A sync lists S3, possibly over a slow link. */
+    private static final Duration DEADLINE = Duration.ofHours(1);
+
     private static final int MAX_FAILURES = 16;
+    private static final int MAX_PENDING_EVENTS = 256;
 
     private final SnapshotApi cluster;
     private final SnapshotEvents events;
@@ -45,8 +46,10 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
     /** The object for the latest failed snapshot of each storage and name prefix. Used only by the worker thread. */
     private final Map<String, ObjectNode> failures = new LinkedHashMap<>();
 
+    /** The items that have no Event yet. The oldest are dropped during a long API outage. */
     private final List<Happening> untold = new ArrayList<>();
-    private volatile Optional<Thread> thread = Optional.empty();
+
+    private volatile Optional<BackgroundTask> task = Optional.empty();
 
     /** @param events records the Events */
     public SnapshotFileController(SnapshotApi cluster, SnapshotEvents events, String node) {
@@ -64,18 +67,22 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         record Deleted(ObjectNode file) implements Happening {}
 
         record Tested(ObjectNode file, RestoreTestResult result) implements Happening {}
-
-        /** A request to resync. */
-        record Look() implements Happening {}
-
-        /** A request to stop. */
-        record End() implements Happening {}
     }
 
     /** Starts syncing the objects with the existing snapshots. */
     void start(Present present) {
-        thread = Optional.of(Thread.ofVirtual().name("snapshot-records").start(() -> run(present)));
-        tell(new Happening.Look());
+        task = Optional.of(BackgroundTask.named("snapshot-files")
+                .every(RESYNC_INTERVAL)
+                .backoff(Duration.ofSeconds(1), RETRY)
+                .deadline(DEADLINE)
+                .expecting(
+                        IOException.class,
+                        UncheckedIOException.class,
+                        SnapshotInaccessible.class,
+                        SnapshotOperationFailed.class)
+                .uninterruptible()
+                .build(() -> sync(present)));
+        task.ifPresent(BackgroundTask::start);
     }
 
     /** The existing snapshots, on disk and in S3. */
@@ -85,6 +92,7 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         while (!happenings.offer(happening)) {
             happenings.poll();
         }
+        task.ifPresent(BackgroundTask::wake);
     }
 
     @Override
@@ -122,23 +130,8 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         tell(new Happening.Deleted(SnapshotObjects.of(copy)));
     }
 
-    private void run(Present present) {
-        try {
-            Duration pause = LOOK_AGAIN;
-            while (note(happenings.poll(pause.toMillis(), TimeUnit.MILLISECONDS))) {
-                pause = follow(present) ? LOOK_AGAIN : RETRY;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** @return false after a request to stop */
-    private boolean note(@Nullable Happening first) {
+    private void drainQueue() {
         List<Happening> all = new ArrayList<>();
-        if (first != null) {
-            all.add(first);
-        }
         happenings.drainTo(all);
         for (Happening each : all) {
             switch (each) {
@@ -153,16 +146,12 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
                 }
                 case Happening.Deleted deleted -> untold.add(deleted);
                 case Happening.Tested tested -> untold.add(tested);
-                case Happening.Look _ -> {}
-                case Happening.End _ -> {
-                    return false;
-                }
             }
         }
         while (failures.size() > MAX_FAILURES) {
             failures.remove(failures.keySet().iterator().next());
         }
-        return true;
+        untold.subList(0, Math.max(0, untold.size() - MAX_PENDING_EVENTS)).clear();
     }
 
     /** Returns the snapshot's storage and its name without the timestamp. */
@@ -175,24 +164,18 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
         return storage + " " + name.replaceFirst("-\\d+(\\.zip)?$", "");
     }
 
-    private boolean follow(Present present) {
-        try {
-            ServerBucket.Result there = present.there().get();
-            SortedMap<String, ObjectNode> wanted = new TreeMap<>();
-            present.here().get().forEach(each -> put(wanted, SnapshotObjects.of(each, node)));
-            there.snapshots().forEach(each -> put(wanted, SnapshotObjects.of(each)));
-            failures.values().forEach(each -> put(wanted, each));
-            align(wanted, files(node));
-            align(wanted, inBucket(there));
-            create(wanted);
-            tellPeople();
-            return true;
-        } catch (IOException | SnapshotInaccessible | SnapshotOperationFailed e) {
-            LOG.atWarn()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to update the ETCDSnapshotFile objects, retrying");
-            return false;
-        }
+    private void sync(Present present) throws IOException {
+        drainQueue();
+        List<ObjectNode> local = files(node); // First, so that retries during an API outage do not list S3.
+        ServerBucket.Result there = present.there().get();
+        SortedMap<String, ObjectNode> wanted = new TreeMap<>();
+        present.here().get().forEach(each -> put(wanted, SnapshotObjects.of(each, node)));
+        there.snapshots().forEach(each -> put(wanted, SnapshotObjects.of(each)));
+        failures.values().forEach(each -> put(wanted, each));
+        align(wanted, local);
+        align(wanted, inBucket(there));
+        create(wanted);
+        tellPeople();
     }
 
     private static void put(Map<String, ObjectNode> files, ObjectNode file) {
@@ -267,7 +250,6 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
                 case Happening.Failed failed -> events.failed(withUid(failed.file()));
                 case Happening.Deleted deleted -> events.deleted(deleted.file());
                 case Happening.Tested tested -> events.restoreTested(withUid(tested.file()), tested.result());
-                case Happening.Look _, Happening.End _ -> {}
             }
             untold.removeFirst();
         }
@@ -280,13 +262,6 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
 
     @Override
     public void close() {
-        tell(new Happening.End());
-        thread.ifPresent(each -> {
-            try {
-                each.join(Duration.ofSeconds(5));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        task.ifPresent(BackgroundTask::close);
     }
 }

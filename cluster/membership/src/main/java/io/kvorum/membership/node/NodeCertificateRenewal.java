@@ -1,52 +1,38 @@
 package io.kvorum.membership.node;
 
+import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.pki.PkiException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Renews a node's certificates well before they expire, on a dedicated thread, until it is closed. */
+/** Renews a node's certificates well before they expire, in the background, until it is closed. */
 public final class NodeCertificateRenewal implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeCertificateRenewal.class);
-    private static final Duration LOOK = Duration.ofHours(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
 
-    private final NodeBootstrap enrolment;
-    private final NodeCredentials credentials;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     public NodeCertificateRenewal(NodeBootstrap enrolment, NodeCredentials credentials) {
-        this.enrolment = enrolment;
-        this.credentials = credentials;
+        this.task = BackgroundTask.named("node-certificate-renewal")
+                .every(CHECK_INTERVAL)
+                .backoff(Duration.ofSeconds(5), CHECK_INTERVAL)
+                .expecting(
+                        IOException.class,
+                        UncheckedIOException.class,
+                        SupervisorRejected.class,
+                        JoinRejected.class,
+                        PkiException.class)
+                .uninterruptible()
+                .build(() -> enrolment.renew(credentials));
     }
 
     public void start() {
-        Thread.ofVirtual().name("certificate-renewal").start(this::run);
-    }
-
-    private void run() {
-        try {
-            do {
-                look();
-            } while (!closing.await(LOOK.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void look() {
-        try {
-            enrolment.renew(credentials);
-        } catch (IOException | RuntimeException failure) {
-            LOG.atWarn()
-                    .addKeyValue("why", failure.getMessage())
-                    .log("failed to renew the node's certificates, retrying");
-        }
+        task.start();
     }
 
     @Override
     public void close() {
-        closing.countDown();
+        task.cancel();
     }
 }
