@@ -1,0 +1,241 @@
+package io.kvorum.server.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.controlplane.EmbeddedStoreStartup;
+import io.kvorum.datastore.RestoreDirectories;
+import io.kvorum.datastore.SelectedDatastore;
+import io.kvorum.datastore.StorageVersion;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
+import io.kvorum.model.ShutdownStack;
+import io.kvorum.mvcc.KeyValue;
+import io.kvorum.mvcc.LeaseId;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.secretsencryption.SecretsEncryption;
+import io.kvorum.server.config.ConfigurationFiles;
+import io.kvorum.server.config.HostInfo;
+import io.kvorum.server.config.OptionTable;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.config.ServerConfigReader;
+import io.kvorum.server.config.Settings;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Opens the data directories and snapshots of every storage version. The README in {@code stored-data} describes the samples. */
+@Tag("slow")
+class StoredDataTest {
+    /** An address on which etcd's ports are free. */
+    private static final String ADDRESS = "127.0.0.63";
+    /** Starts shortly after the newest sample was written, so that the samples' CAs never expire. */
+    private final InstantSource clock = InstantSource.offset(
+            InstantSource.system(), Duration.between(Instant.now(), Instant.parse("2026-12-28T00:00:00Z")));
+
+    private static final Key SECRET = Key.of("/registry/secrets/shop/db");
+    private static final Key SETTINGS = Key.of("/registry/configmaps/shop/settings");
+
+    @TempDir
+    private Path directory;
+
+    private record OpenStore(Store store, ServerFiles files) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1-etcd", "2-etcd", "2-sqlite", "3-etcd", "3-sqlite"})
+    void dataDirectoryOpensIntactAndKeepsNewWrites(String sample) throws Exception {
+        unpack(sample);
+        List<String> expected = Files.readAllLines(directory.resolve("expected.txt"));
+        var stopped = new Revision(Long.parseLong(expected.removeFirst()));
+        assertThat(SelectedDatastore.of(config().datastoreSettings()).isPresent())
+                .isEqualTo(sample.endsWith("sqlite"));
+
+        List<KeyValue> untouched;
+        Revision written;
+        try (var parts = new ShutdownStack()) {
+            Store store = open(parts).store();
+            // Keys with a lease may expire at any time, so the complete content is compared at the sample's revision.
+            List<KeyValue> stored = read(store, KeyRange.all(), stopped);
+            assertThat(stored).map(StoredDataTest::line).containsExactlyElementsOf(expected);
+            untouched = stored.stream()
+                    .filter(item ->
+                            item.lease().equals(LeaseId.NONE) && !item.key().equals(SETTINGS))
+                    .toList();
+            written = changeSettings(store);
+            assertThat(written).isGreaterThan(stopped);
+        }
+
+        try (var parts = new ShutdownStack()) {
+            OpenStore reopened = open(parts);
+            Store store = reopened.store();
+            assertThat(read(store, KeyRange.all(), stopped))
+                    .map(StoredDataTest::line)
+                    .containsExactlyElementsOf(expected);
+            assertThat(read(store, KeyRange.all(), Revision.ZERO))
+                    .containsAll(untouched)
+                    .hasSizeLessThanOrEqualTo(expected.size());
+            assertThat(get(store, SETTINGS).value()).isEqualTo(Bytes.utf8("changed"));
+            assertThat(get(store, SETTINGS).modified()).isEqualTo(written);
+            assertSecretIsReadable(reopened);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1-etcd", "3-etcd", "3-sqlite"})
+    void snapshotIsRestoredOnANewHostWithTheToken(String sample) throws Exception {
+        unpack(sample);
+        List<String> expected = Files.readAllLines(directory.resolve("expected-snapshot.txt"));
+        var saved = new Revision(Long.parseLong(expected.removeFirst()));
+        Path lost = Files.move(directory.resolve("server"), directory.resolve("lost"));
+
+        ServerReset.run(
+                config(
+                        "--cluster-reset",
+                        "--cluster-reset-restore-path=" + directory.resolve("snapshot.db"),
+                        "--token=" + Files.readString(lost.resolve("token")).strip()),
+                clock,
+                _ -> {});
+
+        assertThat(directory.resolve("server/tls/server-ca.key"))
+                .hasSameBinaryContentAs(lost.resolve("tls/server-ca.key"));
+        try (var parts = new ShutdownStack()) {
+            OpenStore restored = open(parts);
+            assertThat(read(restored.store(), KeyRange.all(), Revision.ZERO))
+                    .map(StoredDataTest::line)
+                    .containsExactlyElementsOf(expected);
+            assertThat(changeSettings(restored.store())).isGreaterThan(saved);
+            assertSecretIsReadable(restored);
+        }
+    }
+
+    private void unpack(String sample) throws IOException {
+        String resource = "stored-data/version-" + sample + ".zip";
+        try (var zip = new ZipInputStream(StoredDataTest.class.getResourceAsStream(resource))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            }
+        }
+    }
+
+    /** Runs the steps of a server's startup that read its data directory, without the API listeners and member discovery. */
+    private OpenStore open(ShutdownStack parts) throws InterruptedException {
+        ServerConfig config = config();
+        var version = new StorageVersion(config.serverDirectory());
+        version.rejectNewer();
+        new RestoreDirectories(config.serverDirectory(), config.agentDirectory()).finish(clock.instant());
+        Optional<SelectedDatastore> sqlite = SelectedDatastore.of(config.datastoreSettings());
+        OpenStore opened = sqlite.isPresent() ? openSqlite(config, sqlite.get(), parts) : openEtcd(config, parts);
+        version.write();
+        return opened;
+    }
+
+    private OpenStore openSqlite(ServerConfig config, SelectedDatastore sqlite, ShutdownStack parts)
+            throws InterruptedException {
+        var datastore = new ExternalDatastore(config, sqlite, parts, clock);
+        ServerFiles files = datastore.prepare();
+        return new OpenStore(datastore.store(), files);
+    }
+
+    private OpenStore openEtcd(ServerConfig config, ShutdownStack parts) throws InterruptedException {
+        assertThat(StoreOrigin.of(config.serverDirectory(), false)).isEqualTo(StoreOrigin.DISK);
+        ServerFiles files = new EmbeddedEtcd(config, parts, clock).prepare();
+        EmbeddedStore store = EmbeddedStoreStartup.open(
+                        config.controlPlane(),
+                        files.certificates(),
+                        files.names(),
+                        files.member(),
+                        StoreOrigin.DISK,
+                        clock)
+                .store();
+        parts.started("store", store);
+        assertThat(EmbeddedStoreStartup.awaitLeader(store, Duration.ofMinutes(1)))
+                .isTrue();
+        return new OpenStore(store, files);
+    }
+
+    private ServerConfig config(String... more) {
+        List<String> flags = new ArrayList<>(List.of("--data-dir", directory.toString(), "--node-ip", ADDRESS));
+        flags.addAll(List.of(more));
+        return ServerConfigReader.read(
+                Settings.merge(
+                        OptionTable.server(), flags, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
+                new HostInfo("h1", () -> "127.0.0.1", () -> "0123abcd"));
+    }
+
+    private void assertSecretIsReadable(OpenStore opened) {
+        ServerFiles files = opened.files();
+        try (var encryption = SecretsEncryption.start(
+                files.secretsKeys(),
+                opened.store(),
+                files.token()::password,
+                List::of,
+                files.member().id().toString(),
+                "h1",
+                clock)) {
+            assertThat(encryption
+                            .seal()
+                            .open(get(opened.store(), SECRET).value())
+                            .utf8())
+                    .contains("\"password\":\"%s\""
+                            .formatted(Base64.getEncoder().encodeToString("correct-horse".getBytes(UTF_8))));
+        }
+    }
+
+    private static Revision changeSettings(Store store) {
+        var put = new Operation.Put(SETTINGS, Bytes.utf8("changed"));
+        return store.txn(new Operation.Txn(List.of(), List.of(put), List.of())).revision();
+    }
+
+    private static KeyValue get(Store store, Key key) {
+        return read(store, KeyRange.single(key), Revision.ZERO).getFirst();
+    }
+
+    private static List<KeyValue> read(Store store, KeyRange keys, Revision revision) {
+        return store.range(new Operation.Range(keys, revision, 0), Consistency.LINEARIZABLE)
+                .answer()
+                .items();
+    }
+
+    /** Formats an item like a line of {@code expected.txt}. */
+    private static String line(KeyValue item) {
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256").digest(item.value().toByteArray());
+            return "%s %d %d %s"
+                    .formatted(
+                            item.key().bytes().utf8(),
+                            item.created().value(),
+                            item.modified().value(),
+                            HexFormat.of().formatHex(hash, 0, 8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+}
