@@ -178,6 +178,9 @@ class VolumeBindingTest {
         api.create(volume("first", "1Gi", "", null));
         PersistentVolumeClaim claim = api.create(claim("data", "1Gi", ""));
         eventually(() -> assertThat(claim("data").getSpec().getVolumeName()).isEqualTo("first"));
+        // The phase shows that the controllers' cache has the bound claim. Unlike a real API server, the fake would let
+        // them rebind it.
+        eventually(() -> assertThat(volume("first").getStatus().getPhase()).isEqualTo("Bound"));
 
         PersistentVolume second = volume("second", "2Gi", "", null);
         second.getMetadata().setAnnotations(Map.of(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes"));
@@ -263,6 +266,11 @@ class VolumeBindingTest {
         PersistentVolume volume = api.create(volume("frail", "1Gi", "", null));
         api.create(claim("data", "1Gi", ""));
         eventually(() -> assertThat(claim("data").getStatus().getPhase()).isEqualTo("Bound"));
+        // Otherwise the deletion could remove the volume before the patch.
+        eventually(() -> {
+            assertThat(volume("frail").getStatus().getPhase()).isEqualTo("Bound");
+            assertThat(volume("frail").getMetadata().getFinalizers()).contains("kubernetes.io/pv-protection");
+        });
 
         api.delete(volume, ObjectApi.Dependents.BACKGROUND);
         api.mergePatch(PersistentVolume.class, ObjectKey.of(volume), "{\"metadata\":{\"finalizers\":null}}");

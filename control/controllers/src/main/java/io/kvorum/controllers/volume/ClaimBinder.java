@@ -197,7 +197,9 @@ public final class ClaimBinder extends KeyedController {
     /** Excludes volumes that another claim names, whatever their own state, because they may contain data. */
     private Stream<PersistentVolume> reachable(
             PersistentVolumeClaim claim, List<PersistentVolume> free, Optional<String> from) {
-        Optional<Node> node = from.flatMap(name -> nodes.find(ObjectKey.ofCluster(name)));
+        // Without the node, every volume would count as reachable, so a cache that lags must not hide it.
+        Optional<Node> node =
+                from.map(ObjectKey::ofCluster).flatMap(key -> nodes.find(key).or(() -> api.find(Node.class, key)));
         return free.stream()
                 .filter(volume -> claims
                         .byIndex(BY_PARTNER, volume.getMetadata().getName())
