@@ -4,6 +4,7 @@ import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.pki.LeafProfile;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -13,11 +14,16 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** Real etcd servers on loopback, for the duration of a test. */
 final class RealEtcd implements AutoCloseable {
     static final Path SERVER = Path.of("/usr/bin/etcd");
     static final Path CLIENT = Path.of("/usr/bin/etcdctl");
+    /** Below the ephemeral range, so that no connection and no concurrent test takes a port before etcd binds it. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 50) * 200);
 
     private final Path directory;
     private final boolean tls;
@@ -103,6 +109,10 @@ final class RealEtcd implements AutoCloseable {
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=" + String.join(",", cluster)));
+        if (peerPorts.size() > 1) {
+            // An election between the two clients' commands would change their output.
+            command.add("--election-timeout=5000");
+        }
         if (tls) {
             command.add("--cert-file=" + directory.resolve("server.crt"));
             command.add("--key-file=" + directory.resolve("server.key"));
@@ -116,18 +126,23 @@ final class RealEtcd implements AutoCloseable {
     }
 
     private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+        for (int attempt = 0; attempt < 100; attempt++) {
+            try (var socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (BindException _) {
+                // Another process uses this port.
+            }
         }
+        throw new AssertionError("no free port below " + NEXT_PORT);
     }
 
     private static void awaitPort(int port) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (System.nanoTime() < end) {
             try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return;
             } catch (IOException e) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             }
         }
         throw new AssertionError("etcd does not listen on " + port);

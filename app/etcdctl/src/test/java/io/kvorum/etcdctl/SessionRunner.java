@@ -7,18 +7,25 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs a session with one of the two etcdctl programs against dedicated servers, and records the output. */
 final class SessionRunner {
     private static final Pattern LEASE = Pattern.compile("lease ([0-9a-f]{16}) granted");
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    /** A streaming command is stopped when its output has not grown for this time. */
+    private static final Duration QUIET_PERIOD = Duration.ofMillis(1500);
+    /** The streaming steps that print nothing. */
+    private static final List<String> SILENT = List.of("elect -l nobody");
 
     private final RealEtcd etcd;
     private final boolean real;
@@ -40,9 +47,7 @@ final class SessionRunner {
             arguments.add(place(word));
         }
         String input = parts.length == 2 ? place(parts[1]) : "";
-        boolean endless =
-                Arrays.asList("watch", "elect").contains(parts[0].split(" ")[0]) || step.startsWith("lock endless");
-        String said = real ? playReal(arguments, input, endless) : playOurs(arguments, input, endless);
+        String said = real ? playReal(step, arguments, input) : playOurs(step, arguments, input);
         Matcher granted = LEASE.matcher(said);
         if (granted.find()) {
             lease = granted.group(1);
@@ -90,7 +95,7 @@ final class SessionRunner {
                 .replaceAll(row -> row.group().replace(" ", ""));
     }
 
-    private String playReal(List<String> arguments, String input, boolean endless) throws Exception {
+    private String playReal(String step, List<String> arguments, String input) throws Exception {
         List<String> command = new ArrayList<>(List.of(RealEtcd.CLIENT.toString()));
         command.addAll(arguments);
         Path said = Files.createTempFile(etcd.directory(), "said", ".txt");
@@ -101,13 +106,13 @@ final class SessionRunner {
                 .redirectOutput(said.toFile());
         builder.environment().put("ETCDCTL_API", "3");
         Process process = builder.start();
-        boolean ended = process.waitFor(endless ? 1500 : 90_000, TimeUnit.MILLISECONDS);
+        boolean ended = awaitEnd(step, process::waitFor, said.toFile()::length);
         process.destroy();
         process.waitFor();
         return new String(Files.readAllBytes(said), UTF_8) + "-> " + (ended ? process.exitValue() : "still running");
     }
 
-    private static String playOurs(List<String> arguments, String input, boolean endless) throws Exception {
+    private static String playOurs(String step, List<String> arguments, String input) throws Exception {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, UTF_8);
         AtomicInteger exitCode = new AtomicInteger(-1);
@@ -118,10 +123,44 @@ final class SessionRunner {
                         new ByteArrayInputStream(input.getBytes(UTF_8)),
                         out,
                         out)));
-        worker.join(endless ? 1500 : 90_000);
-        boolean ended = !worker.isAlive();
+        boolean ended = awaitEnd(step, worker::join, said::size);
         worker.interrupt();
         worker.join(10_000);
         return said.toString(UTF_8) + "-> " + (ended ? exitCode.get() : "still running");
+    }
+
+    private interface Exit {
+        boolean await(Duration timeout) throws InterruptedException;
+    }
+
+    /**
+     * Waits until the command exits, or until a streaming command has printed its output. The quiet period begins with the first output,
+     * because a command can take longer than that to start on a busy host.
+     *
+     * @return false if the command is still running
+     */
+    private static boolean awaitEnd(String step, Exit exit, LongSupplier outputBytes) throws InterruptedException {
+        boolean isStreaming =
+                Arrays.asList("watch", "elect").contains(step.split(" ")[0]) || step.startsWith("lock endless");
+        if (!isStreaming) {
+            return exit.await(TIMEOUT);
+        }
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (outputBytes.getAsLong() == 0 && !SILENT.contains(step)) {
+            if (exit.await(POLL_INTERVAL)) {
+                return true;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("no output from: " + step);
+            }
+        }
+        long seen;
+        do {
+            seen = outputBytes.getAsLong();
+            if (exit.await(QUIET_PERIOD)) {
+                return true;
+            }
+        } while (outputBytes.getAsLong() > seen && System.nanoTime() - deadline < 0);
+        return false;
     }
 }
