@@ -29,9 +29,9 @@ type bench struct {
 	failed   bool
 }
 
-// load identifies a row of the report. A target without a unit is the ratio of Kvorum to upstream.
+// load identifies a row of the report.
 type load struct {
-	name, title, target string
+	name, title string
 }
 
 // outcome holds the number of successful operations of a load and their latencies.
@@ -131,7 +131,7 @@ func (b *bench) callHook(moment string, l load) {
 
 // emit prints a result with all failures since the previous one: JSON to standard output, a summary to standard error.
 func (b *bench) emit(l load, r result) {
-	r.runLabels, r.Load, r.Title, r.Target = b.labels, l.name, l.title, l.target
+	r.runLabels, r.Load, r.Title = b.labels, l.name, l.title
 	r.Failures, r.FirstFailure = b.api.failures.take()
 	b.failed = b.failed || r.Failures > 0
 	if err := json.NewEncoder(os.Stdout).Encode(r); err != nil {

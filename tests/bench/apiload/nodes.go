@@ -21,9 +21,8 @@ const (
 
 // nodeSet describes simulated nodes: Node objects with a Lease and no kubelet.
 type nodeSet struct {
-	count  int
-	zoned  bool
-	target string // performance target for the registration
+	count int
+	zoned bool
 }
 
 func nodeName(i int) string { return fmt.Sprint(nodePrefix, i) }
@@ -32,7 +31,7 @@ func zoneName(i int) string { return fmt.Sprint("z", i%zones) }
 // withNodes measures the registration of the nodes, and renews their leases while the loads run.
 func (b *bench) withNodes(nodes nodeSet, loads func() error) error {
 	registered := 0
-	b.measure(load{name: "nodes", title: fmt.Sprintf("register %d nodes", nodes.count), target: nodes.target}, "nodes/s", func() outcome {
+	b.measure(load{name: "nodes", title: fmt.Sprintf("register %d nodes", nodes.count)}, "nodes/s", func() outcome {
 		o := b.times(registeringClients, nodes.count, func(i int) bool {
 			return b.api.create(i, nodesPath, node(i, nodes.zoned)) && b.api.create(i, leasesPath, lease(i))
 		})

@@ -14,7 +14,6 @@ import (
 const (
 	absent            = "-"
 	significantDigits = 3
-	scaleTarget       = "at most 1.5"
 )
 
 // results is a selection of the lines of a results file, in their original order.
@@ -70,8 +69,8 @@ func printHeading(out io.Writer, table results) {
 }
 
 func printTable(out io.Writer, table results) {
-	fmt.Fprintln(out, "| case | load | upstream | Kvorum | ratio | target | CPU per operation, ms | p99, ms | RSS, MB | failures | runs |")
-	fmt.Fprintln(out, "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|")
+	fmt.Fprintln(out, "| case | load | upstream | Kvorum | ratio | CPU per operation, ms | p99, ms | RSS, MB | failures | runs |")
+	fmt.Fprintln(out, "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|")
 	for _, loads := range groupBy(table, func(r result) string { return r.Case }) {
 		for _, row := range groupBy(loads, func(r result) string { return r.Load }) {
 			fmt.Fprintf(out, "| %s |\n", strings.Join(cells(row), " | "))
@@ -99,7 +98,7 @@ func cells(row results) []string {
 		return rounded(theirs.median(figure)) + " / " + rounded(ours.median(figure))
 	}
 	return []string{
-		row[0].Case, row[0].Title, withUnit(theirs), withUnit(ours), ratio(ours.median(value), theirs.median(value)), row[0].Target,
+		row[0].Case, row[0].Title, withUnit(theirs), withUnit(ours), ratio(ours.median(value), theirs.median(value)),
 		pair(cpuPerOperation),
 		pair(func(r result) float64 { return r.P99Millis }),
 		pair(func(r result) float64 { return r.RSSMB }),
@@ -114,7 +113,7 @@ func printScaling(out io.Writer, table results) {
 			return table.of(cluster).filter(func(r result) bool { return r.Case == scale && r.Load == scaleLoad }).median(cpuPerOperation)
 		}
 		if small, large := cpuAt(smallScale), cpuAt(largeScale); small > 0 && large > 0 {
-			fmt.Fprintf(out, "CPU per pod of %s, %s divided by %s: %s (target: %s).\n\n", cluster, largeScale, smallScale, ratio(large, small), scaleTarget)
+			fmt.Fprintf(out, "CPU per pod of %s, %s divided by %s: %s.\n\n", cluster, largeScale, smallScale, ratio(large, small))
 		}
 	}
 }

@@ -26,7 +26,6 @@ type result struct {
 	runLabels
 	Load         string  `json:"load"`
 	Title        string  `json:"title"`
-	Target       string  `json:"target,omitempty"`
 	Value        float64 `json:"value"`
 	Unit         string  `json:"unit"`
 	Done         int     `json:"done,omitempty"`

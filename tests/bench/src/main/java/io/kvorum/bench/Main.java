@@ -167,6 +167,7 @@ public final class Main {
                 theirs.forEach(seat -> deleteData(seat.directory()));
             }
         }
+        say(ColdStartReport.targets(found));
         write(
                 name.equals("weak") ? "etcd" : "etcd-" + name,
                 ColdStartReport.markdown(found, surroundings),
@@ -240,6 +241,7 @@ public final class Main {
         }
         String name = "etcd-steady" + (isSecured ? "" : "-plain")
                 + (only.isEmpty() ? "" : "-only-" + only.replaceAll("[^a-z-]+", "-"));
+        say(Report.targets(found));
         write(name, Report.markdown(found, surroundings, settings), JsonReport.json(found, surroundings));
     }
 

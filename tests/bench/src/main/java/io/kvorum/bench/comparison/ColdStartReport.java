@@ -9,6 +9,11 @@ import java.util.List;
 public final class ColdStartReport {
     private ColdStartReport() {}
 
+    /** The comparison with the performance targets, which is printed but is not part of the results page. */
+    public static String targets(Results results) {
+        return String.join("\n", Report.bars(ColdStart.bars(results)));
+    }
+
     public static String markdown(Results results, BenchmarkEnvironment surroundings) {
         List<String> lines =
                 new ArrayList<>(List.of("# Three Kvorum members versus three etcd members, after a cold start", ""));
@@ -21,9 +26,12 @@ public final class ColdStartReport {
                         + "Then it is idle for 10 s,",
                 ("and its CPU time is measured for another 10 s. Values of %d bytes, puts over %d keys; at most 8 "
                                 + "connections.")
-                        .formatted(Keys.VALUE_BYTES, Keys.SPACE)));
+                        .formatted(Keys.VALUE_BYTES, Keys.SPACE),
+                "",
+                "The members are datastore-only test processes, so their memory is not that of a server. Their puts use a"
+                        + " path of the etcd API that",
+                "Kubernetes writes do not take; [kubernetes.md](kubernetes.md) has those."));
         lines.addAll(RunRanges.table(results));
-        lines.addAll(Report.bars(ColdStart.bars(results)));
         lines.addAll(Report.load(results));
         lines.addAll(List.of("", "## Idle after the last run", "", "| | Kvorum | etcd |", "|---|---|---|"));
         IdleUsage ours = results.ours().warm();

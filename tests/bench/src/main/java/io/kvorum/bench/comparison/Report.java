@@ -19,12 +19,16 @@ public final class Report {
         List<String> lines = new ArrayList<>(List.of("# Three Kvorum members versus three etcd members", ""));
         lines.addAll(surroundings.lines());
         lines.addAll(howItWasMeasured(settings));
-        lines.addAll(bars(PerformanceTarget.all(results)));
         lines.addAll(load(results));
         lines.addAll(List.of("", "## Memory, idling, fail-over", "", "| | Kvorum | etcd |", "|---|---|---|"));
         lines.addAll(whole(results));
         lines.addAll(errors(results));
         return String.join("\n", lines) + "\n";
+    }
+
+    /** The comparison with the performance targets, which is printed but is not part of the results page. */
+    public static String targets(Results results) {
+        return String.join("\n", bars(PerformanceTarget.all(results)));
     }
 
     static List<String> bars(List<PerformanceTarget> bars) {
@@ -37,7 +41,10 @@ public final class Report {
 
     static List<String> load(Results results) {
         List<String> lines = new ArrayList<>(List.of("", "## Load", ""));
-        lines.add("Kvorum / etcd, medians of the rounds. CPU and bytes are those of all three members together.");
+        lines.add(
+                "Kvorum / etcd, medians of the rounds. Each ratio is that of the two medians, so it can differ from the"
+                        + " median of the ratios.");
+        lines.add("CPU and bytes are those of all three members together.");
         lines.add("");
         lines.add("| load, clients | per second | ratio | p50 ms | p99 ms | CPU s per 10,000 | ratio | of it compilers"
                 + " | bytes to disk per operation | load's own CPU s per 10,000 | errors |");

@@ -17,7 +17,6 @@ class ApplicationFailoverBenchmark {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
     private static final int RUNS = Integer.getInteger("bench.runs", 5);
     private static final Duration SOON = Duration.ofSeconds(90);
-    private static final Duration BAR = Duration.ofSeconds(2);
     /** In which failures show. */
     private static final Duration STRETCH = Duration.ofSeconds(5);
 
@@ -127,8 +126,8 @@ class ApplicationFailoverBenchmark {
         Await.until("a while", SOON, () -> System.nanoTime() - begun > STRETCH.toNanos());
         service.awaitCalm(SOON);
         ingress.awaitCalm(SOON);
-        TABLE.add(event + ": a Service of type LoadBalancer fails for", BAR, service.untilAllWorked());
-        TABLE.add(event + ": an Ingress fails for", BAR, ingress.untilAllWorked());
+        TABLE.add(event + ": a Service of type LoadBalancer fails for", service.untilAllWorked());
+        TABLE.add(event + ": an Ingress fails for", ingress.untilAllWorked());
         System.out.printf("failed: %d by the Service, %d by the Ingress%n", service.failures(), ingress.failures());
         TABLE.write(Path.of(System.getProperty("bench.results", "target/bench")), "ha-applications");
         service.begin();

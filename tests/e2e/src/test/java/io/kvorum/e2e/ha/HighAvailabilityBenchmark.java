@@ -33,15 +33,6 @@ class HighAvailabilityBenchmark {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final String STEADY = "/api/v1/namespaces/default/configmaps/before";
 
-    private static final Duration JOIN_BAR = Duration.ofSeconds(10);
-    private static final Duration GAP_BAR = Duration.ofSeconds(3);
-    /** No outage, apart from the latency of any write when four hosts and the clients share two CPUs. */
-    private static final Duration NO_GAP_BAR = Duration.ofMillis(100);
-
-    private static final Duration VIRTUAL_ADDRESS_BAR = Duration.ofSeconds(2);
-    private static final Duration BALANCER_BAR = Duration.ofSeconds(3);
-    private static final Duration SITE_BAR = Duration.ofSeconds(20);
-
     /** A flat object of a list. */
     private static final Pattern CONDITION = Pattern.compile("\\{[^{}]*}");
 
@@ -123,7 +114,7 @@ class HighAvailabilityBenchmark {
         cluster.startAgain(host);
         Await.until("the node of " + host, SOON, () -> isNodeReady(host), () -> cluster.log(host));
         Await.until("the vote of " + host, SOON, () -> cluster.voters("h1") == voters);
-        TABLE.add("a server joins: start to Ready and voting", JOIN_BAR, since(begun));
+        TABLE.add("a server joins: start to Ready and voting", since(begun));
         cluster.awaitReady(host);
     }
 
@@ -149,7 +140,7 @@ class HighAvailabilityBenchmark {
                 Runnable cut = () -> {
                     measureVirtualAddress(() -> lab.powerOff(leader));
                     witness.awaitWrites(50, SOON);
-                    TABLE.add("the leader loses power: longest gap between writes", GAP_BAR, witness.longestGap());
+                    TABLE.add("the leader loses power: longest gap between writes", witness.longestGap());
                 };
                 measureBalancers("loses power", cut);
                 witness.judge("the leader lost power");
@@ -174,7 +165,7 @@ class HighAvailabilityBenchmark {
                 TABLE.add("no failure: longest gap between writes in 3 s", usual);
                 TABLE.add("a follower loses power: longest gap between writes", gap);
                 Duration more = gap.compareTo(usual) > 0 ? gap.minus(usual) : Duration.ZERO;
-                TABLE.add("a follower loses power: increase of the longest gap (ideally 0)", NO_GAP_BAR, more);
+                TABLE.add("a follower loses power: increase of the longest gap (ideally 0)", more);
                 witness.judge("a follower lost power");
                 cluster.powerOn(follower);
                 awaitAllReady();
@@ -201,10 +192,7 @@ class HighAvailabilityBenchmark {
             reads.begin();
             cut.run();
             reads.awaitCalm(SOON);
-            TABLE.add(
-                    "the leader loses power: reads fail through the virtual IP for",
-                    VIRTUAL_ADDRESS_BAR,
-                    reads.untilAllWorked());
+            TABLE.add("the leader loses power: reads fail through the virtual IP for", reads.untilAllWorked());
         }
     }
 
@@ -221,11 +209,9 @@ class HighAvailabilityBenchmark {
             prompt.awaitCalm(SOON);
             TABLE.add(
                     "a server %s: reads fail through HAProxy with default checks for".formatted(death),
-                    BALANCER_BAR,
                     plain.untilAllWorked());
             TABLE.add(
                     "a server %s: reads fail through HAProxy with fast checks for".formatted(death),
-                    BALANCER_BAR,
                     prompt.untilAllWorked());
             System.out.printf("failed reads: %d plain, %d prompt%n", plain.failures(), prompt.failures());
         }
@@ -290,6 +276,6 @@ class HighAvailabilityBenchmark {
                                         .exitCode()
                                 == 0,
                 () -> cluster.log("h2"));
-        TABLE.add("power returns to all servers: first successful write", SITE_BAR, since(begun));
+        TABLE.add("power returns to all servers: first successful write", since(begun));
     }
 }

@@ -14,46 +14,31 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** Measurements and their targets, as a Markdown table and as JSON. Not thread-safe. */
+/** Measurements, as a Markdown table and as JSON. Not thread-safe. */
 final class ResultTable {
     private static final long SECOND = 1000;
 
-    /**
-     * The samples of one measurement.
-     *
-     * @param bar the target for the median; null if there is none
-     */
-    private record Line(String what, @Nullable Duration bar, List<Long> millis) {
+    /** The samples of one measurement. */
+    private record Line(String what, List<Long> millis) {
         long median() {
             List<Long> sorted = millis.stream().sorted().toList();
             int middle = sorted.size() / 2;
             return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
         }
 
-        String verdict() {
-            if (bar == null) {
-                return "";
-            }
-            return median() <= bar.toMillis() ? "met" : "**missed**";
-        }
-
         String row() {
-            return "| %s | %s | %s - %s | %d | %s | %s |%n"
+            return "| %s | %s | %s - %s | %d |%n"
                     .formatted(
                             what,
                             text(median()),
                             text(millis.stream().min(Long::compare).orElseThrow()),
                             text(millis.stream().max(Long::compare).orElseThrow()),
-                            millis.size(),
-                            bar == null ? "" : text(bar.toMillis()),
-                            verdict());
+                            millis.size());
         }
 
         String json() {
-            return "    {\"what\": \"%s\", \"medianMillis\": %d, \"barMillis\": %s, \"millis\": %s}"
-                    .formatted(what, median(), bar == null ? "null" : Long.toString(bar.toMillis()), millis);
+            return "    {\"what\": \"%s\", \"medianMillis\": %d, \"millis\": %s}".formatted(what, median(), millis);
         }
     }
 
@@ -74,17 +59,8 @@ final class ResultTable {
         return millis < SECOND ? millis + " ms" : String.format(Locale.ROOT, "%.1f s", (double) millis / SECOND);
     }
 
-    void add(String what, Duration bar, Duration found) {
-        line(what, bar, found);
-    }
-
-    /** Adds a measurement without a target. */
     void add(String what, Duration found) {
-        line(what, null, found);
-    }
-
-    private void line(String what, @Nullable Duration bar, Duration found) {
-        lines.computeIfAbsent(what, absent -> new Line(what, bar, new ArrayList<>()))
+        lines.computeIfAbsent(what, absent -> new Line(what, new ArrayList<>()))
                 .millis()
                 .add(found.toMillis());
         System.out.printf("%s: %d ms%n", what, found.toMillis());
@@ -118,13 +94,13 @@ final class ResultTable {
         surroundings().forEach((name, value) -> page.append("- %s: %s%n".formatted(name, value)));
         page.append("\n");
         remarks.forEach(sentence -> page.append(sentence).append("\n"));
-        page.append("\n| event | median | range | samples | target | |\n|---|---|---|---|---|---|\n");
+        page.append("\n| event | median | range | samples |\n|---|---|---|---|\n");
         lines.values().forEach(line -> page.append(line.row()));
         if (asked > 0) {
-            page.append("| successful reads from the survivor without a quorum | %d of %d | | | all | %s |%n"
-                    .formatted(answered, asked, answered == asked ? "met" : "**missed**"));
-            page.append("| reads with a `Warning` header after it detects the loss | %d of %d | | | all | %s |%n"
-                    .formatted(warned, due, warned == due ? "met" : "**missed**"));
+            page.append("| successful reads from the survivor without a quorum | %d of %d | | |%n"
+                    .formatted(answered, asked));
+            page.append("| reads with a `Warning` header after it detects the loss | %d of %d | | |%n"
+                    .formatted(warned, due));
         }
         return page.toString();
     }
