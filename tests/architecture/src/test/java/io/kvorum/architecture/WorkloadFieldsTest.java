@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Finds, for each field of pods and workloads, the components that read it, and compares the table in the manual with the result.
+ * Finds, for each field of pods and workloads, the components that read it, and compares the manual's table of the other fields with the result.
  * A field that no component reads must be listed in {@code unread-fields.txt}. Run with {@code -Dupdate=true} to write the table.
  */
 class WorkloadFieldsTest {
@@ -51,8 +51,8 @@ class WorkloadFieldsTest {
     private static final String INTRODUCTION = """
             # Fields of pods and workloads
 
-            The effect of each field of a pod and of the workload kinds. "Read by" names the components whose code uses the field; the API
-            server validates all of them. The [differential tests](../developing/differential-tests.md) compare their behaviour with upstream's.
+            This page lists the fields of pods and of the workload kinds that Kvorum ignores, drops or rejects. Kvorum uses all other fields,
+            and the [differential tests](../developing/differential-tests.md) compare their behaviour with upstream's.
             `WorkloadFieldsTest` generates this page.
 
             | type | field | effect |
@@ -85,7 +85,11 @@ class WorkloadFieldsTest {
     @Test
     void workloadFieldsPageIsUpToDate() throws IOException {
         StringBuilder page = new StringBuilder(INTRODUCTION);
-        effects.forEach((field, effect) -> page.append("| %s` | %s |\n".formatted(field.replace(".", " | `"), effect)));
+        effects.forEach((field, effect) -> {
+            if (!effect.startsWith("read by: ")) {
+                page.append("| %s` | %s |\n".formatted(field.replace(".", " | `"), effect));
+            }
+        });
 
         Repository.assertCurrent(PAGE, page.toString());
     }

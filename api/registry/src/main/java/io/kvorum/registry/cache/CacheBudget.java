@@ -8,7 +8,10 @@ package io.kvorum.registry.cache;
  * @param valueBytes for the values of current objects; the others are read from the store, first those of the largest resource
  */
 public record CacheBudget(long ringBytes, long totalBytes, long valueBytes) {
+    public static final CacheBudget STANDARD = forHeap(Runtime.getRuntime().maxMemory());
+
     /** A thousand changes of a pod of 4 KiB for each of two resources, and values in 1/64 of the heap limit. */
-    public static final CacheBudget STANDARD = new CacheBudget(
-            8L << 20, 16L << 20, Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 64));
+    public static CacheBudget forHeap(long heapBytes) {
+        return new CacheBudget(8L << 20, 16L << 20, Math.max(16L << 20, heapBytes / 64));
+    }
 }

@@ -15,35 +15,17 @@ final class CommandsTestedElsewhere {
         String suite = "takes minutes, or runs this test";
         for (String command : List.of(
                 "./check",
-                "./dev build",
-                "./dev differential",
-                "./dev fmt",
-                "./dev test -pl :mvcc",
-                "./dev simulate 1000 runs",
-                "./dev simulate SEED",
-                "./dev ha",
-                "./dev health",
-                "./dev runbook",
-                "./dev pages",
-                "./dev upgrade",
-                "./dev postgres",
-                "./dev traefik",
-                "./dev clients",
-                "./dev helm",
-                "./dev torture",
-                "./dev fuzz",
-                "./dev vm",
+                "./check --changed [BASE]",
+                "./check --full",
+                "./dev all",
                 "./dev arm64",
-                "./dev lock",
-                "./dev release --arch arm64",
-                "./dev bench",
                 "./dev bench ha",
-                "./dev bench etcd",
-                "./dev bench kubernetes",
-                "./dev bench datastores")) {
+                "./dev build",
+                "./dev release --arch arm64",
+                "./dev test -pl :mvcc",
+                "./dev vm")) {
             reasons.put(command, suite);
         }
-        reasons.put("./dev", "ManualCommandsTest checks its usage text");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");
         reasons.put("./quickstart", "needs five hosts; QuickStartTest runs it with one server");
