@@ -3,6 +3,7 @@ package io.kvorum.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.linux.ThreadPriority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class IdlePriorityThreadTest {
 
         int during = IdlePriorityThread.call("background", IdlePriorityThreadTest::policy);
 
-        assertThat(during).isEqualTo(IdlePriorityThread.SCHED_IDLE).isNotEqualTo(before);
+        assertThat(during).isEqualTo(ThreadPriority.SCHED_IDLE).isNotEqualTo(before);
         assertThat(policy()).isEqualTo(before);
     }
 

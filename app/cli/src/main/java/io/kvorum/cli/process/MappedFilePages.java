@@ -1,11 +1,8 @@
 package io.kvorum.cli.process;
 
+import io.kvorum.model.linux.Libc;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,8 +38,10 @@ public final class MappedFilePages {
     /** Releases all unmodified pages. The kernel maps those that are still in use again on demand. */
     public static void release() {
         try {
-            release(unchanged(Files.readAllLines(Path.of("/proc/self/smaps"))));
-        } catch (IOException e) {
+            for (Area area : unchanged(Files.readAllLines(Path.of("/proc/self/smaps")))) {
+                Libc.MADVISE.call(MemorySegment.ofAddress(area.start()), area.end() - area.start(), DONTNEED);
+            }
+        } catch (IOException | RuntimeException e) {
             LOG.atDebug().setCause(e).log("failed to release the pages of mapped program files");
         }
     }
@@ -65,22 +64,5 @@ public final class MappedFilePages {
             }
         }
         return areas;
-    }
-
-    @SuppressWarnings({"restricted", "IllegalCatch"})
-    private static void release(List<Area> areas) {
-        Linker linker = Linker.nativeLinker();
-        try {
-            MethodHandle advise = linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("madvise"),
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
-            for (Area area : areas) {
-                int _ = (int)
-                        advise.invokeExact(MemorySegment.ofAddress(area.start()), area.end() - area.start(), DONTNEED);
-            }
-        } catch (Throwable e) {
-            LOG.atDebug().setCause(e).log("failed to release the pages of mapped program files");
-        }
     }
 }

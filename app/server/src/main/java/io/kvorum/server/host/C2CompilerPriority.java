@@ -1,10 +1,7 @@
 package io.kvorum.server.host;
 
+import io.kvorum.model.linux.ThreadPriority;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +23,6 @@ public final class C2CompilerPriority {
      * CPU time at all, it could not release JVM locks that other threads wait for.
      */
     static final int NICER = 10;
-    /** PRIO_PROCESS of getpriority and setpriority. On Linux, the ID names a thread, and 0 is the calling thread. */
-    private static final int BY_THREAD = 0;
 
     private C2CompilerPriority() {}
 
@@ -35,7 +30,7 @@ public final class C2CompilerPriority {
     public static void giveWay() {
         List<Integer> threads = threads(Path.of("/proc/self/task"));
         if (!threads.isEmpty()) {
-            slowDown(threads);
+            ThreadPriority.lower(threads, NICER);
         }
     }
 
@@ -55,26 +50,6 @@ public final class C2CompilerPriority {
             return Files.readString(thread.resolve("comm")).strip().equals(NAME);
         } catch (IOException e) {
             return false; // The thread has exited.
-        }
-    }
-
-    @SuppressWarnings({"restricted", "IllegalCatch"})
-    private static void slowDown(List<Integer> threads) {
-        Linker linker = Linker.nativeLinker();
-        try {
-            MethodHandle getPriority = linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("getpriority"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-            MethodHandle setPriority = linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("setpriority"),
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-            int niceness = (int) getPriority.invokeExact(BY_THREAD, 0) + NICER;
-            for (int thread : threads) {
-                int _ = (int) setPriority.invokeExact(BY_THREAD, thread, niceness);
-            }
-        } catch (Throwable e) {
-            LOG.atDebug().setCause(e).log("failed to lower the priority of the C2 compiler threads");
         }
     }
 }

@@ -1,12 +1,8 @@
 package io.kvorum.server.host;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SymbolLookup;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
+import io.kvorum.model.linux.Libc;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +19,6 @@ public final class SystemdNotifier {
     private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
     private static final int PATH_OFFSET = 2;
     private static final int MAX_PATH_BYTES = 107;
-    private static final Linker LINKER = Linker.nativeLinker();
 
     private final @Nullable String socket;
 
@@ -62,12 +57,12 @@ public final class SystemdNotifier {
         }
         try {
             send(socket, message);
-        } catch (Throwable e) {
+        } catch (RuntimeException e) {
             LOG.atWarn().setCause(e).addKeyValue("socket", socket).log("failed to notify the service manager");
         }
     }
 
-    private static void send(String socket, String message) throws Throwable {
+    private static void send(String socket, String message) {
         byte[] path = socket.getBytes(StandardCharsets.UTF_8);
         if (path.length > MAX_PATH_BYTES) {
             throw new IllegalArgumentException("NOTIFY_SOCKET is too long for a socket address: " + socket);
@@ -75,48 +70,23 @@ public final class SystemdNotifier {
         if (path[0] == '@') {
             path[0] = 0;
         }
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment address = arena.allocate(PATH_OFFSET + path.length);
-            address.set(ValueLayout.JAVA_SHORT_UNALIGNED, 0, (short) AF_UNIX);
-            MemorySegment.copy(path, 0, address, ValueLayout.JAVA_BYTE, PATH_OFFSET, path.length);
-            byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
-            MemorySegment content = arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes);
-            int descriptor = (int) function(
-                            "socket",
-                            FunctionDescriptor.of(
-                                    ValueLayout.JAVA_INT,
-                                    ValueLayout.JAVA_INT,
-                                    ValueLayout.JAVA_INT,
-                                    ValueLayout.JAVA_INT))
-                    .invokeExact(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0);
-            if (descriptor < 0) {
-                throw new IllegalStateException("cannot create a socket");
-            }
-            try {
-                long sent = (long) function(
-                                "sendto",
-                                FunctionDescriptor.of(
-                                        ValueLayout.JAVA_LONG,
-                                        ValueLayout.JAVA_INT,
-                                        ValueLayout.ADDRESS,
-                                        ValueLayout.JAVA_LONG,
-                                        ValueLayout.JAVA_INT,
-                                        ValueLayout.ADDRESS,
-                                        ValueLayout.JAVA_INT))
-                        .invokeExact(descriptor, content, (long) bytes.length, 0, address, (int) address.byteSize());
-                if (sent != bytes.length) {
-                    throw new IllegalStateException("cannot send to the socket");
-                }
-            } finally {
-                int _ = (int) function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))
-                        .invokeExact(descriptor);
-            }
+        byte[] address = ByteBuffer.allocate(PATH_OFFSET + path.length)
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) AF_UNIX)
+                .put(path)
+                .array();
+        byte[] content = message.getBytes(StandardCharsets.UTF_8);
+        int descriptor = (int) Libc.SOCKET.call(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0).value();
+        if (descriptor < 0) {
+            throw new IllegalStateException("cannot create a socket");
         }
-    }
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle function(String name, FunctionDescriptor type) {
-        SymbolLookup libc = LINKER.defaultLookup();
-        return LINKER.downcallHandle(libc.findOrThrow(name), type);
+        try {
+            Libc.Result sent = Libc.SENDTO.call(descriptor, content, content.length, 0, address, address.length);
+            if (sent.value() != content.length) {
+                throw new IllegalStateException("cannot send to the socket");
+            }
+        } finally {
+            Libc.CLOSE.call(descriptor);
+        }
     }
 }

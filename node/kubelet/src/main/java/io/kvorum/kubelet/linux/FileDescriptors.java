@@ -1,15 +1,9 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.model.linux.Libc;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.StructLayout;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -21,30 +15,8 @@ final class FileDescriptors {
     static final int O_NOFOLLOW = System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
     private static final int O_CLOEXEC = 02000000;
     private static final int ENOENT = 2;
-    private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO = CALL_STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
-    private static final MethodHandle OPEN = open();
-    private static final MethodHandle CLOSE = close();
 
     private FileDescriptors() {}
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle open() {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().find("open").orElseThrow(),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
-                Linker.Option.captureCallState("errno"),
-                Linker.Option.firstVariadicArg(2));
-    }
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle close() {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().find("close").orElseThrow(),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-    }
 
     /** Opens for reading, unless the flags specify otherwise. */
     static int open(Path path, int flags) throws IOException {
@@ -60,22 +32,13 @@ final class FileDescriptors {
     /** Like {@link #open}, but returns the negated errno on failure. */
     static int tryOpen(Path path, int flags) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
-            int result = (int) OPEN.invokeExact(state, text(arena, path), O_CLOEXEC | flags);
-            return result < 0 ? -(int) ERRNO.get(state, 0L) : result;
-        } catch (RuntimeException | Error failure) {
-            throw failure;
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(impossible);
+            Libc.Result result = Libc.OPEN.call(text(arena, path), O_CLOEXEC | flags);
+            return result.failed() ? -result.errno() : (int) result.value();
         }
     }
 
     static void close(int descriptor) {
-        try {
-            int ignored = (int) CLOSE.invokeExact(descriptor);
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        Libc.CLOSE.call(descriptor);
     }
 
     /** The exact bytes of a name that a container chose, even if they are invalid in this process's locale. */

@@ -1,18 +1,10 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.model.linux.Libc;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.StructLayout;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** {@link Mounts} that uses mount(2) and umount2(2), and mount(8) for network file systems. Thread-safe. */
@@ -38,31 +29,6 @@ public final class LinuxMounts implements Mounts {
     private static final int UMOUNT_NOFOLLOW = 8;
     private static final int ENOENT = 2;
     private static final int EINVAL = 22;
-    private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO = CALL_STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
-
-    private final MethodHandle mount;
-    private final MethodHandle umount;
-
-    @SuppressWarnings("restricted")
-    public LinuxMounts() {
-        Linker linker = Linker.nativeLinker();
-        Linker.Option errno = Linker.Option.captureCallState("errno");
-        mount = linker.downcallHandle(
-                linker.defaultLookup().find("mount").orElseThrow(),
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_INT,
-                        ValueLayout.ADDRESS,
-                        ValueLayout.ADDRESS,
-                        ValueLayout.ADDRESS,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.ADDRESS),
-                errno);
-        umount = linker.downcallHandle(
-                linker.defaultLookup().find("umount2").orElseThrow(),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
-                errno);
-    }
 
     @Override
     public void mountTmpfs(Path target, Tmpfs options) {
@@ -77,12 +43,14 @@ public final class LinuxMounts implements Mounts {
     }
 
     private int mountTmpfs(Path target, String options) {
-        return mount(Optional.of("tmpfs"), target, Optional.of("tmpfs"), 0L, Optional.of(options));
+        return Libc.MOUNT.call("tmpfs", target.toString(), "tmpfs", 0L, options).errno();
     }
 
     @Override
     public void bind(Path source, Path target, boolean shared) {
-        int errno = mount(Optional.of(source.toString()), target, Optional.empty(), MS_BIND | MS_REC, Optional.empty());
+        int errno = Libc.MOUNT
+                .call(source.toString(), target.toString(), null, MS_BIND | MS_REC, null)
+                .errno();
         if (errno == 0 && !shared) {
             errno = spread(target, MS_SLAVE);
         }
@@ -97,7 +65,9 @@ public final class LinuxMounts implements Mounts {
         if (text.length() >= MAX_OPTION_BYTES) { // The kernel would truncate the options.
             throw new MountFailed("the image has too many layers to mount; rebuild it with fewer layers");
         }
-        int errno = mount(Optional.of("overlay"), target, Optional.of("overlay"), MS_RDONLY, Optional.of(text));
+        int errno = Libc.MOUNT
+                .call("overlay", target.toString(), "overlay", MS_RDONLY, text)
+                .errno();
         if (errno != 0) {
             throw new MountFailed("mounting the layers of an image", target, errno);
         }
@@ -138,27 +108,9 @@ public final class LinuxMounts implements Mounts {
     }
 
     private int spread(Path target, long propagation) {
-        return mount(Optional.empty(), target, Optional.empty(), propagation | MS_REC, Optional.empty());
-    }
-
-    /** Returns the errno, or 0 on success. */
-    private int mount(
-            Optional<String> source, Path target, Optional<String> kind, long flags, Optional<String> options) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
-            int result = (int) mount.invokeExact(
-                    state,
-                    source.map(arena::allocateFrom).orElse(MemorySegment.NULL),
-                    arena.allocateFrom(target.toString()),
-                    kind.map(arena::allocateFrom).orElse(MemorySegment.NULL),
-                    flags,
-                    options.map(arena::allocateFrom).orElse(MemorySegment.NULL));
-            return result == 0 ? 0 : (int) ERRNO.get(state, 0L);
-        } catch (RuntimeException | Error failure) {
-            throw failure;
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return Libc.MOUNT
+                .call(null, target.toString(), null, propagation | MS_REC, null)
+                .errno();
     }
 
     @Override
@@ -182,20 +134,11 @@ public final class LinuxMounts implements Mounts {
     public void unmount(Path target) {
         // Otherwise the unmount of submounts would propagate to the source.
         spread(target, MS_PRIVATE);
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
-            int result = (int)
-                    umount.invokeExact(state, arena.allocateFrom(target.toString()), MNT_DETACH | UMOUNT_NOFOLLOW);
-            if (result != 0) {
-                int errno = (int) ERRNO.get(state, 0L);
-                if (errno != EINVAL && errno != ENOENT) {
-                    throw new MountFailed("unmounting", target, errno);
-                }
-            }
-        } catch (RuntimeException | Error failure) {
-            throw failure;
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(impossible);
+        int errno = Libc.UMOUNT2
+                .call(target.toString(), MNT_DETACH | UMOUNT_NOFOLLOW)
+                .errno();
+        if (errno != 0 && errno != EINVAL && errno != ENOENT) {
+            throw new MountFailed("unmounting", target, errno);
         }
     }
 }

@@ -1,15 +1,13 @@
 package io.kvorum.kubelet.linux;
 
 import io.kvorum.files.Directories;
+import io.kvorum.model.linux.Libc;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -59,42 +57,10 @@ public final class ProjectQuota {
     private static final int QIF_BLIMITS = 1;
     private static final int ENOENT = 2;
 
-    private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO = field(CALL_STATE, "errno");
-    private static final MethodHandle IOCTL = ioctl();
-    private static final MethodHandle SYSCALL = syscall();
-
     private ProjectQuota() {}
 
     private static VarHandle field(StructLayout layout, String name) {
         return layout.varHandle(MemoryLayout.PathElement.groupElement(name));
-    }
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle ioctl() {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().find("ioctl").orElseThrow(),
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.ADDRESS),
-                Linker.Option.captureCallState("errno"),
-                Linker.Option.firstVariadicArg(2));
-    }
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle syscall() {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().find("syscall").orElseThrow(),
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.ADDRESS),
-                Linker.Option.captureCallState("errno"),
-                Linker.Option.firstVariadicArg(1));
     }
 
     /**
@@ -142,7 +108,6 @@ public final class ProjectQuota {
         private final Path directory;
         private final int descriptor;
         private final Arena arena = Arena.ofConfined();
-        private final MemorySegment callState = arena.allocate(CALL_STATE);
         private final MemorySegment limits = arena.allocate(LIMITS);
 
         Opened(Path directory) throws IOException {
@@ -221,25 +186,16 @@ public final class ProjectQuota {
 
         private int quota(int command, int project, MemorySegment argument) {
             long encoded = Integer.toUnsignedLong(command << 8 | PRJQUOTA);
-            try {
-                long result = (long) SYSCALL.invokeExact(
-                        callState, QUOTACTL_FD, (long) descriptor, encoded, (long) project, argument);
-                return result == 0 ? 0 : (int) ERRNO.get(callState, 0L);
-            } catch (Throwable impossible) {
-                throw new IllegalStateException(impossible);
-            }
+            return Libc.SYSCALL
+                    .call(QUOTACTL_FD, descriptor, encoded, project, argument)
+                    .errno();
         }
 
         private void control(long request, MemorySegment argument) throws IOException {
-            int result;
-            try {
-                result = (int) IOCTL.invokeExact(callState, descriptor, request, argument);
-            } catch (Throwable impossible) {
-                throw new IllegalStateException(impossible);
-            }
-            if (result != 0) {
-                throw new IOException("failed to read or set the project ID of %s: errno %d"
-                        .formatted(directory, (int) ERRNO.get(callState, 0L)));
+            int errno = Libc.IOCTL.call(descriptor, request, argument).errno();
+            if (errno != 0) {
+                throw new IOException(
+                        "failed to read or set the project ID of %s: errno %d".formatted(directory, errno));
             }
         }
 

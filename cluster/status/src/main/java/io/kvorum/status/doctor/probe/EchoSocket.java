@@ -1,17 +1,11 @@
 package io.kvorum.status.doctor.probe;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.kvorum.model.linux.Libc;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,7 +13,6 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /** A raw socket that sends unfragmented ICMP echo requests to one IPv4 address. Java has no API for that. Used by one thread. */
-@SuppressWarnings("restricted")
 final class EchoSocket implements AutoCloseable {
     private static final int AF_INET = 2;
     private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
@@ -33,14 +26,6 @@ final class EchoSocket implements AutoCloseable {
     private static final byte ECHO_REQUEST = 8;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-    private static final MethodHandle SOCKET = function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
-    private static final MethodHandle SET_OPTION =
-            function("setsockopt", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
-    private static final MethodHandle CONNECT = function("connect", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
-    private static final MethodHandle WRITE = function("write", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-    private static final MethodHandle READ = function("read", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-    private static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
-
     private final int descriptor;
     private final short identifier = (short) ProcessHandle.current().pid();
 
@@ -49,7 +34,9 @@ final class EchoSocket implements AutoCloseable {
     }
 
     static EchoSocket connect(Inet4Address peer) throws IOException {
-        int descriptor = (int) call(SOCKET, AF_INET, SOCK_RAW_NONBLOCK_CLOEXEC, IPPROTO_ICMP);
+        int descriptor = (int) Libc.SOCKET
+                .call(AF_INET, SOCK_RAW_NONBLOCK_CLOEXEC, IPPROTO_ICMP)
+                .value();
         if (descriptor < 0) {
             throw new IOException("cannot open an ICMP socket; run this as root");
         }
@@ -61,8 +48,9 @@ final class EchoSocket implements AutoCloseable {
                 .put(peer.getAddress())
                 .array();
         try (Arena arena = Arena.ofConfined()) {
-            if (call(SET_OPTION, descriptor, 0, IP_MTU_DISCOVER, arena.allocateFrom(JAVA_INT, IP_PMTUDISC_PROBE), 4) < 0
-                    || call(CONNECT, descriptor, arena.allocateFrom(JAVA_BYTE, address), address.length) < 0) {
+            MemorySegment probe = arena.allocateFrom(JAVA_INT, IP_PMTUDISC_PROBE);
+            if (Libc.SETSOCKOPT.call(descriptor, 0, IP_MTU_DISCOVER, probe, 4).failed()
+                    || Libc.CONNECT.call(descriptor, address, address.length).failed()) {
                 socket.close();
                 throw new IOException("no route to " + peer.getHostAddress());
             }
@@ -74,12 +62,13 @@ final class EchoSocket implements AutoCloseable {
     boolean isAnswered(int packetBytes, Duration limit) {
         byte[] request = request(packetBytes);
         try (Arena arena = Arena.ofConfined()) {
-            call(WRITE, descriptor, arena.allocateFrom(JAVA_BYTE, request), (long) request.length);
+            Libc.WRITE.call(descriptor, request, request.length);
             MemorySegment reply = arena.allocate(128);
             long end = System.nanoTime() + limit.toNanos();
             while (!Thread.currentThread().isInterrupted()) {
                 boolean isOver = System.nanoTime() - end > 0;
-                long length = call(READ, descriptor, reply, reply.byteSize());
+                long length =
+                        Libc.READ.call(descriptor, reply, reply.byteSize()).value();
                 if (length >= IP_HEADER_BYTES + ICMP_HEADER_BYTES && isReply(reply.asByteBuffer(), packetBytes)) {
                     return true;
                 }
@@ -115,22 +104,8 @@ final class EchoSocket implements AutoCloseable {
                 && packet.getShort(icmp + 6) == (short) packetBytes;
     }
 
-    private static MethodHandle function(String name, ValueLayout result, ValueLayout... parameters) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, parameters));
-    }
-
-    private static long call(MethodHandle function, Object... arguments) {
-        try {
-            return ((Number) function.invokeWithArguments(arguments)).longValue();
-        } catch (Throwable e) {
-            throw new IllegalStateException("failed to call the C library", e);
-        }
-    }
-
     @Override
     public void close() {
-        call(CLOSE, descriptor);
+        Libc.CLOSE.call(descriptor);
     }
 }
