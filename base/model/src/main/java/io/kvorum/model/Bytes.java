@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
-    private final byte[] array;
-    private final int from;
+    // WireReader reads the array directly.
+    final byte[] array;
+    final int from;
     private final int length;
     private int hash;
 
-    private Bytes(byte[] array, int from, int length) {
+    Bytes(byte[] array, int from, int length) {
         this.array = array;
         this.from = from;
         this.length = length;

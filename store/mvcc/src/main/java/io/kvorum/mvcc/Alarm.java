@@ -1,7 +1,7 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.model.WireReader;
 import io.kvorum.mvcc.wire.WireWriter;
 import java.util.List;
 
@@ -32,8 +32,8 @@ public record Alarm(long member, Kind kind) {
         WireReader in = new WireReader(bytes);
         while (in.next()) {
             switch (in.field()) {
-                case MEMBER -> member = in.number();
-                case KIND -> kind = kind((int) in.number());
+                case MEMBER -> member = in.varint();
+                case KIND -> kind = kind((int) in.varint());
                 default -> in.skip();
             }
         }

@@ -1,7 +1,7 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.model.WireReader;
 import io.kvorum.mvcc.wire.WireWriter;
 import java.nio.ByteBuffer;
 
@@ -49,10 +49,10 @@ public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long ren
         WireReader in = new WireReader(bytes);
         while (in.next()) {
             switch (in.field()) {
-                case ID -> id = in.number();
-                case TTL -> ttl = in.number();
-                case REMAINING -> remaining = in.number();
-                case RENEWALS -> renewals = in.number();
+                case ID -> id = in.varint();
+                case TTL -> ttl = in.varint();
+                case REMAINING -> remaining = in.varint();
+                case RENEWALS -> renewals = in.varint();
                 default -> in.skip();
             }
         }

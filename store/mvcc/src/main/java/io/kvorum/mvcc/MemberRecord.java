@@ -1,7 +1,7 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.model.WireReader;
 import io.kvorum.mvcc.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -66,11 +66,11 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
         WireReader in = new WireReader(bytes);
         while (in.next()) {
             switch (in.field()) {
-                case ID -> id = in.number();
+                case ID -> id = in.varint();
                 case NAME -> name = in.bytes().utf8();
                 case PEER_URL -> peerUrls.add(in.bytes().utf8());
                 case CLIENT_URL -> clientUrls.add(in.bytes().utf8());
-                case VOTE_DUE -> isVoteDue = in.number() != 0;
+                case VOTE_DUE -> isVoteDue = in.varint() != 0;
                 default -> in.skip();
             }
         }

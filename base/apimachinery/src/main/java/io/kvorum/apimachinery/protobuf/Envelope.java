@@ -1,5 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
+import io.kvorum.model.WireReader;
+
 /**
  * The envelope of a protobuf object: a four-byte prefix, then a runtime.Unknown message with the type and the encoded object.
  *
@@ -28,7 +30,7 @@ record Envelope(String apiVersion, String kind, int rawStart, int rawEnd) {
         if (!begins(bytes)) {
             throw new MalformedProtobuf("provided data does not appear to be a protobuf message, expected prefix k8s");
         }
-        WireReader in = new WireReader(bytes, MAGIC.length, bytes.length);
+        WireReader in = new WireReader(bytes, MAGIC.length, bytes.length, MalformedProtobuf::new);
         Envelope envelope = new Envelope("", "", 0, 0);
         while (!in.isAtEnd()) {
             int tag = in.tag();

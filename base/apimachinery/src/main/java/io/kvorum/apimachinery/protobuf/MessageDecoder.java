@@ -1,6 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.WireReader;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -151,7 +152,8 @@ final class MessageDecoder {
             case BOOLEAN -> NODES.booleanNode(in.varint() != 0);
             case WHOLE_NUMBER -> Tree.whole(in.varint());
             case DOUBLE -> NODES.numberNode(in.fixedDouble());
-            case BYTES -> NODES.stringNode(Base64.getEncoder().encodeToString(in.bytes()));
+            case BYTES ->
+                NODES.stringNode(Base64.getEncoder().encodeToString(in.bytes().toByteArray()));
             case MESSAGE -> {
                 ObjectNode object = NODES.objectNode();
                 message(field, object, depth);
@@ -233,7 +235,7 @@ final class MessageDecoder {
         while (!in.isAtEnd()) {
             int tag = in.tag();
             if (tag == MessageField.tag(1, WireType.LENGTH)) {
-                raw = in.bytes();
+                raw = in.bytes().toByteArray();
             } else {
                 in.skip(tag);
             }

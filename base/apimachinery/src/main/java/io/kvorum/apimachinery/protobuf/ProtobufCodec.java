@@ -1,6 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.WireReader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -91,7 +92,7 @@ public final class ProtobufCodec {
         ObjectNode object = Tree.object();
         put(object, "kind", envelope.kind());
         put(object, "apiVersion", envelope.apiVersion());
-        WireReader in = new WireReader(bytes, envelope.rawStart(), envelope.rawEnd());
+        WireReader in = new WireReader(bytes, envelope.rawStart(), envelope.rawEnd(), MalformedProtobuf::new);
         new MessageDecoder(tables, in, MAX_DEPTH, maxValues).fields(tables.message(schema), object, 0);
         return object;
     }

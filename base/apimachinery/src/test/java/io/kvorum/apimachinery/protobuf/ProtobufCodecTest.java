@@ -23,6 +23,7 @@ import io.kvorum.apimachinery.codec.ObjectCodec;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
+import io.kvorum.model.WireReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -272,9 +273,12 @@ class ProtobufCodecTest {
         }
         byte[] nested = bytes;
 
-        assertThatThrownBy(
-                        () -> new MessageDecoder(tables, new WireReader(nested, 0, nested.length), 100, Long.MAX_VALUE)
-                                .fields(schema, json("{}"), 0))
+        assertThatThrownBy(() -> new MessageDecoder(
+                                tables,
+                                new WireReader(nested, 0, nested.length, MalformedProtobuf::new),
+                                100,
+                                Long.MAX_VALUE)
+                        .fields(schema, json("{}"), 0))
                 .isInstanceOf(MalformedProtobuf.class)
                 .hasMessageContaining("nested deeper than 100");
     }

@@ -1,7 +1,7 @@
 package io.kvorum.mvcc.auth;
 
 import io.kvorum.model.Bytes;
-import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.model.WireReader;
 import io.kvorum.mvcc.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

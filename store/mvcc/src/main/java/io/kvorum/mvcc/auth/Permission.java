@@ -3,7 +3,7 @@ package io.kvorum.mvcc.auth;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
-import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.model.WireReader;
 import io.kvorum.mvcc.wire.WireWriter;
 import java.util.List;
 
@@ -61,7 +61,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
         WireReader in = new WireReader(bytes);
         while (in.next()) {
             switch (in.field()) {
-                case KIND -> kind = KINDS.get((int) in.number());
+                case KIND -> kind = KINDS.get((int) in.varint());
                 case KEY -> key = in.bytes();
                 case RANGE_END -> end = in.bytes();
                 default -> in.skip();

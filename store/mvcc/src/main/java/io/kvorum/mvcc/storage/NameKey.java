@@ -2,7 +2,7 @@ package io.kvorum.mvcc.storage;
 
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Sha256;
-import io.kvorum.mvcc.wire.WireReader;
+import io.kvorum.model.WireReader;
 
 /**
  * Computes the table key of a user or role: the name itself, as in etcd's file, or its digest if the name is too long for a database

@@ -3,9 +3,9 @@ package io.kvorum.mvcc.storage;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
+import io.kvorum.model.WireReader;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.LeaseId;
-import io.kvorum.mvcc.wire.WireReader;
 import io.kvorum.mvcc.wire.WireWriter;
 
 /**
@@ -46,11 +46,11 @@ public final class RecordCodec {
         while (in.next()) {
             switch (in.field()) {
                 case KEY -> key = in.bytes();
-                case CREATED -> created = in.number();
-                case MODIFIED -> modified = in.number();
-                case VERSION -> version = in.number();
+                case CREATED -> created = in.varint();
+                case MODIFIED -> modified = in.varint();
+                case VERSION -> version = in.varint();
                 case VALUE -> value = in.bytes();
-                case LEASE -> lease = in.number();
+                case LEASE -> lease = in.varint();
                 default -> in.skip();
             }
         }
