@@ -18,10 +18,6 @@ public final class CostBudget {
         return new CostBudget(FOR_REQUEST);
     }
 
-    public boolean isSpent() {
-        return left <= 0;
-    }
-
     /** Returns the cost limit for one evaluation. */
     long allowance() {
         return Math.min(FOR_RULE, left);

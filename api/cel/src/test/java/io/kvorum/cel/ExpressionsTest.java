@@ -143,7 +143,7 @@ final class ExpressionsTest {
         Expression dear = Expressions.compile("lists.range(50000).all(a, a >= 0)", Scope.EMPTY, ValueType.BOOLEAN);
         CostBudget budget = CostBudget.ofRequest();
         int evaluated = 0;
-        while (!budget.isSpent() && evaluated < 100) {
+        while (budget.allowance() > 0 && evaluated < 100) {
             try {
                 dear.evaluate(Map.of(), budget);
             } catch (EvaluationFailed.TooExpensive e) {

@@ -60,17 +60,6 @@ final class ClaimsJson {
                 instant(cluster.path("warnafter"))));
     }
 
-    static ObjectNode legacyPayload(String namespace, ObjectIdentity serviceAccount, String secret) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("iss", LEGACY_ISSUER)
-                .put(LEGACY_NAMESPACE, namespace)
-                .put(LEGACY_SECRET, secret)
-                .put(LEGACY_NAME, serviceAccount.name())
-                .put(LEGACY_UID, serviceAccount.uid())
-                .put("sub", subject(namespace, serviceAccount));
-    }
-
     static boolean isLegacy(JsonNode payload) {
         return payload.path("iss").asString("").equals(LEGACY_ISSUER);
     }

@@ -59,15 +59,6 @@ public final class ServiceAccountTokens {
         return new Issued(sign(payload), id, expiresAt);
     }
 
-    /**
-     * Issues the non-expiring token of a Secret of type {@code kubernetes.io/service-account-token}.
-     *
-     * @param secret the name of that Secret
-     */
-    public String issueLegacy(String namespace, TokenClaims.ObjectIdentity serviceAccount, String secret) {
-        return sign(ClaimsJson.legacyPayload(namespace, serviceAccount, secret));
-    }
-
     /** @param audiences the accepted audiences; the token must contain at least one */
     public TokenVerification verify(String token, List<String> audiences) {
         return SignedToken.parse(token).map(signed -> verify(signed, audiences)).orElseGet(Foreign::new);

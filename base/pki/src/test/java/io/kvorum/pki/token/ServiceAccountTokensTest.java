@@ -7,8 +7,10 @@ import io.kvorum.pki.token.TokenVerification.Foreign;
 import io.kvorum.pki.token.TokenVerification.Invalid;
 import io.kvorum.pki.token.TokenVerification.Valid;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,8 +105,9 @@ class ServiceAccountTokensTest {
 
     @Test
     void legacyTokenNamesItsSecretAndDoesNotExpire() throws Exception {
-        ServiceAccountTokens tokens = tokens(keys("RSA"), List.of());
-        String token = tokens.issueLegacy("web", new ObjectIdentity("default", "sa-uid"), "default-token");
+        KeyPair keys = keys("RSA");
+        ServiceAccountTokens tokens = tokens(keys, List.of());
+        String token = legacyToken(keys, "default", "sa-uid", "default-token");
         now = START.plus(Duration.ofDays(5000));
         assertThat(tokens.verify(token, AUDIENCES)).isInstanceOfSatisfying(Valid.class, valid -> {
             assertThat(valid.claims().secret()).contains(new ObjectIdentity("default-token", ""));
@@ -149,5 +152,23 @@ class ServiceAccountTokensTest {
             generator.initialize(2048);
         }
         return generator.generateKeyPair();
+    }
+
+    /** Signs the non-expiring token of a Secret in the namespace web. */
+    private static String legacyToken(KeyPair keys, String account, String uid, String secret)
+            throws GeneralSecurityException {
+        String claims = """
+            {"iss": "kubernetes/serviceaccount",
+             "kubernetes.io/serviceaccount/namespace": "web",
+             "kubernetes.io/serviceaccount/service-account.name": "%s",
+             "kubernetes.io/serviceaccount/service-account.uid": "%s",
+             "kubernetes.io/serviceaccount/secret.name": "%s"}""".formatted(account, uid, secret);
+        Base64.Encoder encoder = Base64.getUrlEncoder().withoutPadding();
+        String input = encoder.encodeToString("{\"alg\":\"RS256\"}".getBytes(StandardCharsets.UTF_8)) + "."
+                + encoder.encodeToString(claims.getBytes(StandardCharsets.UTF_8));
+        Signature signature = Signature.getInstance("SHA256withRSA");
+        signature.initSign(keys.getPrivate());
+        signature.update(input.getBytes(StandardCharsets.UTF_8));
+        return input + "." + encoder.encodeToString(signature.sign());
     }
 }

@@ -32,7 +32,7 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * An in-process control plane without nodes, on free loopback ports, for tests and tools. It needs a directory and no privileges, and
+ * An in-process control plane without nodes, on free loopback ports, for tests. It needs a directory and no privileges, and
  * keeps its data across restarts in the same directory. Started and closed by one thread; any thread can create clients.
  */
 public final class LocalControlPlane implements AutoCloseable {
