@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Escapes field names for CEL: {@code my-field} becomes {@code my__dash__field}. Stateless. */
-final class FieldNames {
+public final class FieldNames {
     /** Reserved words of the language. */
     private static final Set<String> RESERVED = Set.of(
             "true",
@@ -52,7 +52,7 @@ final class FieldNames {
     }
 
     /** A reserved word can be used as a field name with or without escaping. */
-    static boolean isReserved(String name) {
+    public static boolean isReserved(String name) {
         return RESERVED.contains(name);
     }
 

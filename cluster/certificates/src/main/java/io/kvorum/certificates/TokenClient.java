@@ -74,15 +74,7 @@ public final class TokenClient implements AutoCloseable {
         this.serverDirectory = serverDirectory;
         this.server = server;
         Path directory = serverDirectory.resolve("tls");
-        if (!Files.isReadable(directory.resolve("client-admin.key"))) {
-            throw new OperatorError(
-                    ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
-                                    + "not the default")
-                            .formatted(directory));
-        }
-        var admin = new Identity(
-                Pem.privateKey(directory.resolve("client-admin.key")),
-                Pem.certificates(directory.resolve("client-admin.crt")));
+        Identity admin = Identity.localAdmin(directory);
         this.authority = read(directory.resolve("server-ca.crt"));
         this.trust = new ClusterCaTrustManager(Pem.certificatesIn(authority));
         this.user = new ReloadableKeyManager(admin);

@@ -39,15 +39,7 @@ public final class StatusClient {
             throw new OperatorError(
                     "this node is an agent: run this command on a server, or run `k3s doctor` to check this node");
         }
-        if (!Files.isReadable(directory.resolve("client-admin.key"))) {
-            throw new OperatorError(
-                    ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
-                                    + "not the default")
-                            .formatted(directory));
-        }
-        var admin = new Identity(
-                Pem.privateKey(directory.resolve("client-admin.key")),
-                Pem.certificates(directory.resolve("client-admin.crt")));
+        Identity admin = Identity.localAdmin(directory);
         this.server = server;
         this.tls = Trust.clientContext(
                 new ClusterCaTrustManager(Pem.certificates(directory.resolve("server-ca.crt"))),

@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.validation.ConditionRules;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.ValidationErrors;
+import io.kvorum.cel.FieldNames;
 import io.kvorum.kinds.custom.Definition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,28 +19,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates mutating and validating admission policies. Stateless. */
 record AdmissionPolicyRules(boolean isMutating) implements KindRules {
     private static final Pattern IDENTIFIER = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
-    private static final Set<String> RESERVED_WORDS = Set.of(
-            "true",
-            "false",
-            "null",
-            "in",
-            "as",
-            "break",
-            "const",
-            "continue",
-            "else",
-            "for",
-            "function",
-            "if",
-            "import",
-            "let",
-            "loop",
-            "package",
-            "namespace",
-            "return",
-            "var",
-            "void",
-            "while");
     private static final int MAX_AUDIT_ANNOTATIONS = 20;
     private static final int MAX_VALUE_EXPRESSION_BYTES = 5 * 1024;
 
@@ -84,7 +63,7 @@ record AdmissionPolicyRules(boolean isMutating) implements KindRules {
     private static void variableName(Field name) {
         if (name.text().isBlank()) {
             name.required("name is not specified");
-        } else if (!IDENTIFIER.matcher(name.text()).matches() || RESERVED_WORDS.contains(name.text())) {
+        } else if (!IDENTIFIER.matcher(name.text()).matches() || FieldNames.isReserved(name.text())) {
             name.invalid("must be a valid CEL identifier");
         }
     }
