@@ -2,14 +2,14 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
 
 /**
  * Counts and times the requests of one or more API clients, for upstream's {@code rest_client_*} metrics. It uses no metrics library,
@@ -20,6 +20,10 @@ public final class RestClientMetrics {
     public static final List<Double> BOUNDS =
             List.of(0.005, 0.025, 0.1, 0.25, 0.5, 1.0, 2.0, 4.0, 8.0, 15.0, 30.0, 60.0, Double.POSITIVE_INFINITY);
 
+    private static final Buckets BUCKETS = Buckets.of(BOUNDS.stream()
+            .mapToDouble(Double::doubleValue)
+            .filter(Double::isFinite)
+            .toArray());
     private static final int NO_RESPONSE = 0;
 
     /** A series of {@code rest_client_requests_total}. The code is {@code <error>} for requests without a response. */
@@ -37,7 +41,7 @@ public final class RestClientMetrics {
     private record Target(String host, String method) {}
 
     private final Map<Outcome, LongAdder> requests = new ConcurrentHashMap<>();
-    private final Map<Target, Buckets> durations = new ConcurrentHashMap<>();
+    private final Map<Target, Histogram> durations = new ConcurrentHashMap<>();
 
     /** Returns the metrics of a client; empty if {@link Clients} did not create it. */
     public static Optional<RestClientMetrics> of(KubernetesClient client) {
@@ -57,7 +61,7 @@ public final class RestClientMetrics {
 
     public List<Durations> durations() {
         return durations.entrySet().stream()
-                .map(series -> series.getValue().read(series.getKey()))
+                .map(series -> durations(series.getKey(), series.getValue().snapshot()))
                 .sorted(Comparator.comparing(Durations::host).thenComparing(Durations::verb))
                 .toList();
     }
@@ -67,8 +71,8 @@ public final class RestClientMetrics {
         count(new Outcome(host, method, code));
         if (!query.contains("watch=true")) {
             durations
-                    .computeIfAbsent(new Target(host, method), _ -> new Buckets())
-                    .observe(tookNanos);
+                    .computeIfAbsent(new Target(host, method), _ -> new Histogram(BUCKETS))
+                    .observeNanos(tookNanos);
         }
     }
 
@@ -85,24 +89,7 @@ public final class RestClientMetrics {
         return new Requests(code, outcome.host, outcome.method, count);
     }
 
-    /** The histogram of one series. */
-    private static final class Buckets {
-        private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.size());
-        private final LongAdder sumNanos = new LongAdder();
-
-        void observe(long nanos) {
-            int bucket = 0;
-            while (nanos / 1e9 > BOUNDS.get(bucket)) {
-                bucket++;
-            }
-            counts.incrementAndGet(bucket);
-            sumNanos.add(nanos);
-        }
-
-        Durations read(Target target) {
-            List<Long> copy =
-                    IntStream.range(0, counts.length()).mapToObj(counts::get).toList();
-            return new Durations(target.host, target.method, copy, sumNanos.sum() / 1e9);
-        }
+    private static Durations durations(Target target, Histogram.Snapshot histogram) {
+        return new Durations(target.host, target.method, histogram.counts(), histogram.sum());
     }
 }

@@ -5,9 +5,9 @@ import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.engine.watch.Watches;
 import io.kvorum.etcdserver.backend.EtcdBackend;
 import io.kvorum.etcdserver.backend.EtcdServerConfig;
-import io.kvorum.etcdserver.backend.MetricsText;
 import io.kvorum.etcdserver.backend.StoreWatches;
 import io.kvorum.model.Revision;
+import io.kvorum.model.metrics.PrometheusText;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
@@ -92,7 +92,7 @@ record SingleMemberBackend(EtcdShim.Source source, EtcdServerConfig.Names names)
     }
 
     @Override
-    public void describeTimes(MetricsText text) {
+    public void describeTimes(PrometheusText text) {
         // there is no log and no peer
     }
 }

@@ -1,9 +1,9 @@
 package io.kvorum.apiserver.admission;
 
 import io.kvorum.apiserver.admission.request.AdmissionRequest.Operation;
-import io.kvorum.apiserver.metrics.Buckets;
-import io.kvorum.apiserver.metrics.Distribution;
 import io.kvorum.apiserver.metrics.MetricFamilies;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -52,12 +52,12 @@ public final class AdmissionMetrics {
         private final Map<Operation, Results> mutating = results();
         private final Map<Operation, Results> validating = results();
 
-        private record Results(Distribution admitted, Distribution rejected) {}
+        private record Results(Histogram admitted, Histogram rejected) {}
 
         private static Map<Operation, Results> results() {
             Map<Operation, Results> all = new EnumMap<>(Operation.class);
             for (Operation operation : Operation.values()) {
-                all.put(operation, new Results(new Distribution(SECONDS), new Distribution(SECONDS)));
+                all.put(operation, new Results(new Histogram(SECONDS), new Histogram(SECONDS)));
             }
             return all;
         }
@@ -67,7 +67,7 @@ public final class AdmissionMetrics {
             (isRejected ? results.rejected() : results.admitted()).observeNanos(nanos);
         }
 
-        private void forEach(BiConsumer<Distribution, List<String>> action) {
+        private void forEach(BiConsumer<Histogram, List<String>> action) {
             Map.of("admit", mutating, "validate", validating)
                     .forEach((type, all) -> all.forEach((operation, results) -> {
                         action.accept(results.admitted(), List.of(operation.name(), type, "false"));

@@ -1,9 +1,9 @@
 package io.kvorum.apiserver.fairness;
 
 import io.kvorum.apiserver.http.RequestInfo;
-import io.kvorum.apiserver.metrics.Buckets;
-import io.kvorum.apiserver.metrics.Distribution;
 import io.kvorum.apiserver.metrics.MetricFamilies;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,8 +126,8 @@ final class FlowMetrics {
         private final AtomicInteger seats = new AtomicInteger();
         private final AtomicLong dispatched = new AtomicLong();
         private final Map<String, Long> rejected = new ConcurrentHashMap<>();
-        private final Distribution waitUntilSeated = new Distribution(WAIT_SECONDS);
-        private final Distribution waitUntilRejected = new Distribution(WAIT_SECONDS);
+        private final Histogram waitUntilSeated = new Histogram(WAIT_SECONDS);
+        private final Histogram waitUntilRejected = new Histogram(WAIT_SECONDS);
 
         private Flow(String level, String schema) {
             this.level = level;

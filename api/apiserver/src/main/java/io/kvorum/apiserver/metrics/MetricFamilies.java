@@ -1,9 +1,12 @@
 package io.kvorum.apiserver.metrics;
 
+import io.kvorum.model.metrics.Histogram;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.Exemplars;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -28,7 +31,7 @@ public final class MetricFamilies {
     @FunctionalInterface
     public interface Histograms {
         /** Omits a series without observations. */
-        void call(Distribution series, String... labelValues);
+        void call(Histogram series, String... labelValues);
     }
 
     public void gauge(String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> series) {
@@ -61,7 +64,10 @@ public final class MetricFamilies {
             List<HistogramDataPointSnapshot> points = new ArrayList<>();
             series.accept((each, values) -> {
                 if (each.count() > 0) {
-                    points.add(each.snapshot(Labels.of(labels, List.of(values))));
+                    Histogram.Snapshot state = each.snapshot();
+                    var buckets = ClassicHistogramBuckets.of(state.bounds(), state.counts());
+                    points.add(new HistogramDataPointSnapshot(
+                            buckets, state.sum(), Labels.of(labels, List.of(values)), Exemplars.EMPTY, 0));
                 }
             });
             return new HistogramSnapshot(new MetricMetadata(name, help), points);

@@ -1,6 +1,8 @@
 package io.kvorum.apiserver.metrics;
 
 import io.kvorum.apimachinery.type.GroupVersionResource;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.storage.StoreRequests;
 import io.kvorum.registry.storage.StoreRequests.Operation;
@@ -17,7 +19,7 @@ public final class StorageMetrics {
 
     private final ResourceSeries<Map<Operation, Requests>> requests;
 
-    private record Requests(Distribution duration, AtomicLong errors) {}
+    private record Requests(Histogram duration, AtomicLong errors) {}
 
     private StorageMetrics(Registry registry) {
         this.requests =
@@ -65,7 +67,7 @@ public final class StorageMetrics {
     private static Map<Operation, Requests> none() {
         Map<Operation, Requests> all = new EnumMap<>(Operation.class);
         for (Operation operation : Operation.values()) {
-            all.put(operation, new Requests(new Distribution(Buckets.REQUEST_SECONDS), new AtomicLong()));
+            all.put(operation, new Requests(new Histogram(Buckets.REQUEST_SECONDS), new AtomicLong()));
         }
         return all;
     }

@@ -1,9 +1,9 @@
 package io.kvorum.apiserver.requestmetrics;
 
-import io.kvorum.apiserver.metrics.Buckets;
-import io.kvorum.apiserver.metrics.Distribution;
 import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.http.Exchange;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class AccessMetrics {
             0, 1800, 3600, 7200, 21600, 43200, 86400, 172800, 345600, 604800, 2592000, 7776000, 15552000, 31104000);
 
     private final InstantSource clock;
-    private final Distribution validity = new Distribution(VALIDITY_SECONDS);
+    private final Histogram validity = new Histogram(VALIDITY_SECONDS);
     private final LongAdder authenticated = new LongAdder();
     private final LongAdder withoutCredentials = new LongAdder();
     private final LongAdder withInvalidCredentials = new LongAdder();

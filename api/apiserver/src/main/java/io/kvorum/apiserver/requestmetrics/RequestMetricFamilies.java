@@ -1,10 +1,10 @@
 package io.kvorum.apiserver.requestmetrics;
 
 import io.kvorum.apimachinery.type.GroupVersionResource;
-import io.kvorum.apiserver.metrics.Distribution;
 import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
+import io.kvorum.model.metrics.Histogram;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.util.HashMap;
@@ -82,7 +82,7 @@ final class RequestMetricFamilies {
         sums.forEach((labels, sum) -> out.call(sum.doubleValue(), labels.toArray(String[]::new)));
     }
 
-    private void withoutDryRuns(MetricFamilies.Histograms out, Function<RequestSeries, Distribution> histogram) {
+    private void withoutDryRuns(MetricFamilies.Histograms out, Function<RequestSeries, Histogram> histogram) {
         all.get().stream()
                 .filter(series -> series.labels().dryRun().isEmpty())
                 .forEach(series -> out.call(histogram.apply(series), values(series)));

@@ -1,7 +1,7 @@
 package io.kvorum.apiserver.requestmetrics;
 
-import io.kvorum.apiserver.metrics.Buckets;
-import io.kvorum.apiserver.metrics.Distribution;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -14,9 +14,9 @@ record RequestSeries(
         CodeCounts completed,
         CodeCounts terminated,
         AtomicInteger longRunning,
-        Distribution duration,
-        Distribution sliDuration,
-        Distribution responseBytes) {
+        Histogram duration,
+        Histogram sliDuration,
+        Histogram responseBytes) {
     private static final Buckets SLI_SECONDS =
             Buckets.of(0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60);
     private static final Buckets RESPONSE_BYTES = Buckets.of(1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9);
@@ -27,8 +27,8 @@ record RequestSeries(
                 new CodeCounts(),
                 new CodeCounts(),
                 new AtomicInteger(),
-                new Distribution(Buckets.REQUEST_SECONDS),
-                new Distribution(SLI_SECONDS),
-                new Distribution(RESPONSE_BYTES));
+                new Histogram(Buckets.REQUEST_SECONDS),
+                new Histogram(SLI_SECONDS),
+                new Histogram(RESPONSE_BYTES));
     }
 }

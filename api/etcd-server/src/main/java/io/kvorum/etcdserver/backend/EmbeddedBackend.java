@@ -5,6 +5,7 @@ import io.kvorum.engine.MemberStatus;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.engine.watch.Watches;
 import io.kvorum.model.Revision;
+import io.kvorum.model.metrics.PrometheusText;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
@@ -92,10 +93,11 @@ public record EmbeddedBackend(EmbeddedStore store) implements EtcdBackend {
     }
 
     @Override
-    public void describeTimes(MetricsText text) {
+    public void describeTimes(PrometheusText text) {
         text.family(
                 "etcd_disk_backend_commit_duration_seconds", "Duration of commits to the database file.", "histogram");
-        text.histogram("etcd_disk_backend_commit_duration_seconds", "", store.commits());
+        text.histogram(
+                "etcd_disk_backend_commit_duration_seconds", "", store.commits().snapshot());
         text.counter("etcd_server_slow_apply_total", "Raft entries that were slow to apply.", store.slowApplies());
         try {
             log(text);
@@ -104,13 +106,16 @@ public record EmbeddedBackend(EmbeddedStore store) implements EtcdBackend {
         }
     }
 
-    private void log(MetricsText text) {
+    private void log(PrometheusText text) {
         text.family("etcd_disk_wal_fsync_duration_seconds", "Duration of fsync calls on the Raft log.", "histogram");
-        text.histogram("etcd_disk_wal_fsync_duration_seconds", "", store.logSyncs());
+        text.histogram(
+                "etcd_disk_wal_fsync_duration_seconds", "", store.logSyncs().snapshot());
         text.family("etcd_network_peer_round_trip_time_seconds", "Round-trip time to each other member.", "histogram");
         Map<MemberId, PeerTraffic> traffic = store.traffic();
         traffic.forEach((peer, one) -> text.histogram(
-                "etcd_network_peer_round_trip_time_seconds", "To=\"%s\"".formatted(peer), one.roundTrips()));
+                "etcd_network_peer_round_trip_time_seconds",
+                "To=\"%s\"".formatted(peer),
+                one.roundTrips().snapshot()));
         text.family("etcd_network_peer_sent_bytes_total", "Bytes sent to each other member.", "counter");
         traffic.forEach((peer, one) ->
                 text.line("etcd_network_peer_sent_bytes_total", "To=\"%s\"".formatted(peer), one.sentBytes()));

@@ -4,6 +4,7 @@ import io.kvorum.engine.MemberStatus;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.engine.watch.Watches;
 import io.kvorum.model.Revision;
+import io.kvorum.model.metrics.PrometheusText;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
@@ -58,5 +59,5 @@ public interface EtcdBackend {
     }
 
     /** Adds the disk and network latency metrics. */
-    void describeTimes(MetricsText text);
+    void describeTimes(PrometheusText text);
 }

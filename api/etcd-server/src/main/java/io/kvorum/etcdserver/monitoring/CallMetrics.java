@@ -6,6 +6,8 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -27,7 +29,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         final LongAdder received = new LongAdder();
         final LongAdder sent = new LongAdder();
         /** The time from the first byte of a call to its completion. */
-        final CallDurations handling = new CallDurations();
+        final Histogram handling = new Histogram(Buckets.DEFAULT_SECONDS);
 
         private final AtomicLongArray ended = new AtomicLongArray(Status.Code.values().length);
 
@@ -117,7 +119,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
                 method.started.increment();
             }
             method.ended.incrementAndGet(status.getCode().value());
-            method.handling.observe(System.nanoTime() - begun);
+            method.handling.observeNanos(System.nanoTime() - begun);
         }
     }
 

@@ -4,8 +4,8 @@ import io.grpc.Status;
 import io.kvorum.engine.MemberStatus;
 import io.kvorum.etcdserver.backend.EtcdBackend;
 import io.kvorum.etcdserver.backend.LeaderMonitor;
-import io.kvorum.etcdserver.backend.MetricsText;
 import io.kvorum.etcdserver.watch.WatchMetrics;
+import io.kvorum.model.metrics.PrometheusText;
 import io.kvorum.store.StoreException;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +40,7 @@ final class Metrics {
     }
 
     String text() {
-        MetricsText text = new MetricsText();
+        PrometheusText text = new PrometheusText();
         try {
             MemberStatus status = store.status();
             server(text, status);
@@ -56,7 +56,7 @@ final class Metrics {
         return text.toString();
     }
 
-    private void server(MetricsText text, MemberStatus status) {
+    private void server(PrometheusText text, MemberStatus status) {
         text.gauge(
                 "etcd_server_has_leader",
                 "1 if this member knows a leader.",
@@ -99,7 +99,7 @@ final class Metrics {
         return version.substring(0, version.lastIndexOf('.'));
     }
 
-    private static void mvcc(MetricsText text, MemberStatus status) {
+    private static void mvcc(PrometheusText text, MemberStatus status) {
         text.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the database file.", status.sizeBytes());
         text.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
@@ -115,7 +115,7 @@ final class Metrics {
                 status.store().compacted().value());
     }
 
-    private void proposals(MetricsText text) {
+    private void proposals(PrometheusText text) {
         EtcdBackend.Proposals proposals = store.proposals().orElseGet(this::writeCalls);
         text.gauge(
                 "etcd_server_proposals_pending",
@@ -140,7 +140,7 @@ final class Metrics {
         return new EtcdBackend.Proposals(underWay, failed);
     }
 
-    private void operations(MetricsText text) {
+    private void operations(PrometheusText text) {
         operation(text, "put", "KV/Put");
         operation(text, "delete", "KV/DeleteRange");
         operation(text, "range", "KV/Range");
@@ -163,14 +163,14 @@ final class Metrics {
                 sources.watches().events());
     }
 
-    private void operation(MetricsText text, String name, String method) {
+    private void operation(PrometheusText text, String name, String method) {
         long count = sources.calls().ended(API + method, Status.Code.OK);
         String help = "Successful %s calls of etcd clients.".formatted(name);
         text.counter("etcd_mvcc_%s_total".formatted(name), help, count);
         text.counter("etcd_debugging_mvcc_%s_total".formatted(name), help, count);
     }
 
-    private void calls(MetricsText text) {
+    private void calls(PrometheusText text) {
         Map<String, CallMetrics.OfMethod> methods = sources.calls().methods();
         text.family("grpc_server_started_total", "Started gRPC calls, by method.", "counter");
         methods.forEach((name, one) -> text.line("grpc_server_started_total", labels(name, one), one.started.sum()));
@@ -192,11 +192,7 @@ final class Metrics {
         text.family("grpc_server_handling_seconds", "Duration of unary gRPC calls.", "histogram");
         methods.forEach((name, one) -> {
             if (one.type().equals("unary")) {
-                text.histogram(
-                        "grpc_server_handling_seconds",
-                        labels(name, one),
-                        one.handling.buckets(),
-                        one.handling.totalSeconds());
+                text.histogram("grpc_server_handling_seconds", labels(name, one), one.handling.snapshot());
             }
         });
         text.counter(

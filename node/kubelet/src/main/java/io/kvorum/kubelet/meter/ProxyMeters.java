@@ -1,11 +1,13 @@
 package io.kvorum.kubelet.meter;
 
+import io.kvorum.model.metrics.Buckets;
 import io.kvorum.network.proxy.SyncListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** The measurements of the service proxy's syncs, with upstream's labels and buckets. Thread-safe. */
@@ -13,16 +15,13 @@ public final class ProxyMeters implements SyncListener {
     /** The service proxy supports no other IP family. */
     public static final String IP_FAMILY = "IPv4";
 
-    private static final List<Double> PROGRAMMING_BOUNDS = Stream.of(
-                    Histograms.linear(0, 0.25, 3),
-                    Histograms.linear(1, 1, 59),
-                    Histograms.linear(60, 5, 12),
-                    Histograms.linear(120, 30, 7))
-            .flatMap(List::stream)
-            .toList();
+    private static final Buckets PROGRAMMING_BOUNDS =
+            Buckets.of(Stream.of(linear(0, 0.25, 3), linear(1, 1, 59), linear(60, 5, 12), linear(120, 30, 7))
+                    .flatMapToDouble(bounds -> bounds)
+                    .toArray());
 
     private final InstantSource clock;
-    private final Histograms syncs = new Histograms(Histograms.exponential(0.001, 2, 15), "ip_family");
+    private final Histograms syncs = new Histograms(Buckets.exponential(0.001, 2, 15), "ip_family");
     private final Histograms programming = new Histograms(PROGRAMMING_BOUNDS, "ip_family");
     private final AtomicLong failures = new AtomicLong();
     private volatile Instant lastSync = Instant.EPOCH;
@@ -31,6 +30,10 @@ public final class ProxyMeters implements SyncListener {
         this.clock = clock;
         syncs.declare(IP_FAMILY);
         programming.declare(IP_FAMILY);
+    }
+
+    private static DoubleStream linear(double first, double width, int count) {
+        return DoubleStream.iterate(first, bound -> bound + width).limit(count);
     }
 
     @Override

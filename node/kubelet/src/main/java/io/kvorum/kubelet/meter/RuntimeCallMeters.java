@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.meter;
 
 import io.kvorum.cri.CallListener;
+import io.kvorum.model.metrics.Buckets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The durations and failures of calls to the container runtime, by upstream's operation names. Thread-safe. */
 public final class RuntimeCallMeters implements CallListener {
-    private final Histograms durations = new Histograms(Histograms.exponential(0.005, 2.5, 14), "operation_type");
+    private final Histograms durations = new Histograms(Buckets.exponential(0.005, 2.5, 14), "operation_type");
     private final Counters failures = new Counters();
     /** One entry for each CRI method. */
     private final Map<String, String> operations = new ConcurrentHashMap<>();

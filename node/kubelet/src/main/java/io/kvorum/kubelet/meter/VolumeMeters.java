@@ -1,9 +1,9 @@
 package io.kvorum.kubelet.meter;
 
+import io.kvorum.model.metrics.Buckets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 
 /** Counts the volumes of this node's pods by plugin, and times their mounts and unmounts. Thread-safe, with one thread per pod. */
 public final class VolumeMeters {
-    private static final List<Double> BOUNDS =
-            List.of(0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 15.0, 25.0, 50.0, 120.0, 300.0, 600.0);
+    private static final Buckets BOUNDS =
+            Buckets.of(0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 15.0, 25.0, 50.0, 120.0, 300.0, 600.0);
 
     private final Histograms operations =
             new Histograms(BOUNDS, "migrated", "operation_name", "status", "volume_plugin");

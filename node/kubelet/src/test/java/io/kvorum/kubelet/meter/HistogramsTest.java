@@ -2,21 +2,22 @@ package io.kvorum.kubelet.meter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.metrics.Buckets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistogramsTest {
-    private final Histograms histograms = new Histograms(List.of(0.5, 1.0), "kind");
+    private final Histograms histograms = new Histograms(Buckets.of(0.5, 1.0), "kind");
 
     @Test
-    void bucketsAreCumulativeAndIncludeTheirBound() {
+    void bucketsIncludeTheirBoundAndNegativeDurationsCountAsZero() {
         List.of(-5, 500, 501, 2000).forEach(millis -> histograms.observe(Duration.ofMillis(millis), "a"));
 
         Histograms.Series series = histograms.series().getFirst();
-        assertThat(series.buckets()).extracting(Histograms.Bucket::count).containsExactly(2L, 3L, 4L);
-        assertThat(series.sumSeconds()).isEqualTo(3.001);
+        assertThat(series.histogram().counts()).containsExactly(2L, 1L, 1L);
+        assertThat(series.histogram().sum()).isEqualTo(3.001);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.server.metrics;
 
+import io.kvorum.model.metrics.PrometheusText;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,12 +17,12 @@ final class MetricCatalog {
 
     private MetricCatalog() {}
 
-    /** Returns the comment lines that precede the samples of a metric. */
-    static String header(String name) {
+    /** Declares the type and help text of a metric, if it is listed here. */
+    static void declare(String name, PrometheusText text) {
         Family family = FAMILIES.get(name);
-        return family == null
-                ? "# TYPE " + name + " untyped\n"
-                : "# HELP " + name + " " + family.help() + "\n# TYPE " + name + " " + family.type() + "\n";
+        if (family != null) {
+            text.family(name, family.help(), family.type());
+        }
     }
 
     private static List<Family> kubelet() {

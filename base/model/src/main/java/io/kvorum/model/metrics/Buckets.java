@@ -1,9 +1,14 @@
-package io.kvorum.apiserver.metrics;
+package io.kvorum.model.metrics;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.DoubleStream;
 
 /** The upper bounds of a histogram's buckets, shared by all its series. Immutable. */
 public final class Buckets {
+    /** Prometheus's default buckets, in seconds. */
+    public static final Buckets DEFAULT_SECONDS = of(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
+
     /** Upstream's buckets for API and datastore requests, in seconds. */
     public static final Buckets REQUEST_SECONDS =
             of(0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60);
@@ -21,6 +26,12 @@ public final class Buckets {
         return new Buckets(bounds);
     }
 
+    public static Buckets exponential(double first, double factor, int count) {
+        return of(DoubleStream.iterate(first, bound -> bound * factor)
+                .limit(count)
+                .toArray());
+    }
+
     int size() {
         return bounds.length;
     }
@@ -34,7 +45,7 @@ public final class Buckets {
         return index;
     }
 
-    double[] bounds() {
-        return bounds.clone();
+    List<Double> bounds() {
+        return DoubleStream.of(bounds).boxed().toList();
     }
 }

@@ -1,25 +1,36 @@
-package io.kvorum.apiserver.metrics;
+package io.kvorum.model.metrics;
 
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.Exemplars;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * One series of a histogram, in a single array. The Prometheus library's histogram needs an object per bucket and several times the
  * memory. Thread-safe; a scrape can see an observation's count before its sum.
  */
-public final class Distribution {
+public final class Histogram {
     private final Buckets buckets;
     /** The count of each bucket, followed by the bits of the sum. */
     private final AtomicLongArray cells;
 
-    public Distribution(Buckets buckets) {
+    /**
+     * The state of a histogram at a scrape.
+     *
+     * @param bounds inclusive and ascending; the last is infinite
+     * @param counts one per bound, not cumulative
+     */
+    public record Snapshot(List<Double> bounds, List<Long> counts, double sum) {
+        public long count() {
+            return counts.stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    public Histogram(Buckets buckets) {
         this.buckets = buckets;
         this.cells = new AtomicLongArray(buckets.size() + 1);
     }
 
+    /** Observes a duration, in seconds. */
     public void observeNanos(long nanos) {
         observe(nanos / 1e9);
     }
@@ -43,13 +54,9 @@ public final class Distribution {
         return count;
     }
 
-    HistogramDataPointSnapshot snapshot(Labels labels) {
-        long[] counts = new long[buckets.size()];
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] = cells.get(i);
-        }
-        double sum = Double.longBitsToDouble(cells.get(counts.length));
-        return new HistogramDataPointSnapshot(
-                ClassicHistogramBuckets.of(buckets.bounds(), counts), sum, labels, Exemplars.EMPTY, 0);
+    public Snapshot snapshot() {
+        List<Long> counts =
+                IntStream.range(0, buckets.size()).mapToObj(cells::get).toList();
+        return new Snapshot(buckets.bounds(), counts, Double.longBitsToDouble(cells.get(buckets.size())));
     }
 }
