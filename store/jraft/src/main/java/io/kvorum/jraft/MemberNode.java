@@ -11,6 +11,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import io.kvorum.jraft.wire.PeerClient;
+import io.kvorum.model.task.Threads;
+import java.time.Duration;
 import java.util.List;
 
 /** JRaft's node, extended with behavior that it lacks. Thread-safe. */
@@ -19,9 +21,22 @@ final class MemberNode extends NodeImpl {
         super(group, name);
     }
 
-    /** Returns the peer client, which is created while the JRaft node starts. */
-    PeerClient client() {
+    /** Returns the peer client, which JRaft has only after its start. */
+    private PeerClient client() {
         return (PeerClient) ((AbstractClientService) getRpcService()).getRpcClient();
+    }
+
+    /** Shuts the node down. Returns false if it has not stopped within the timeout. */
+    boolean stop(Duration timeout) throws InterruptedException {
+        shutdown();
+        return Threads.start("raft-stop", () -> {
+                    try {
+                        join();
+                    } catch (InterruptedException _) {
+                        Thread.currentThread().interrupt();
+                    }
+                })
+                .join(timeout);
     }
 
     /** JRaft would forward a peer's request in that peer's name, which the leader rejects by closing the connection. */

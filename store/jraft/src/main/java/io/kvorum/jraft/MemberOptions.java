@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.kvorum.jraft.time.GcPauses;
+import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.raft.Member;
@@ -12,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** JRaft's options for one member. They include the member's network, because JRaft passes them to {@link PeerRpcFactory}. */
+/** JRaft's options for one member. They include the member's peer client, because JRaft passes them to {@link PeerRpcFactory}. */
 final class MemberOptions extends NodeOptions {
     /**
      * The factor from this member's garbage collection pause to the election timeout. It allows for a leader whose heap is larger and
@@ -22,11 +23,11 @@ final class MemberOptions extends NodeOptions {
     /** The limit up to which garbage collection pauses extend the election timeout. It equals the election timeout of K3s. */
     private static final long MAX_EXTENDED_MILLIS = 5000;
 
-    private final PeerNetwork network;
+    private final PeerClient client;
     private volatile @Nullable GcPauses pauses;
 
     MemberOptions(JRaftLogConfig config, PeerNetwork network) {
-        this.network = network;
+        this.client = new PeerClient(network);
         Path directory = config.directory();
         setLogUri(directory.resolve("log").toString());
         setRaftMetaUri(directory.resolve("meta").toString());
@@ -111,7 +112,7 @@ final class MemberOptions extends NodeOptions {
         return 2 * getElectionTimeoutMs();
     }
 
-    PeerNetwork network() {
-        return network;
+    PeerClient client() {
+        return client;
     }
 }

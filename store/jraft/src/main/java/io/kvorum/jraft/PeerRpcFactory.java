@@ -8,13 +8,13 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.kvorum.jraft.threads.PriorityThreads;
-import io.kvorum.jraft.wire.PeerClient;
+import io.kvorum.model.task.Threads;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a separate RPC client for each member in the process. JRaft creates the only instance. Thread-safe. */
+/** Gives JRaft the RPC client of each member in the process. JRaft creates the only instance. Thread-safe. */
 @SPI(name = "kvorum", priority = 10)
 public final class PeerRpcFactory implements RaftRpcFactory {
     /** The name of the Raft group in JRaft. */
@@ -29,8 +29,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
                 30,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(100_000),
-                PriorityThreads.by(
-                        Thread.ofPlatform().daemon().name("raft-callback-", 0).factory()));
+                PriorityThreads.by(Threads.platform("raft-callback")));
         callbacks.allowCoreThreadTimeOut(true);
         ThreadPoolsFactory.registerThreadPool(GROUP, callbacks);
     }
@@ -50,7 +49,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
     @Override
     public RpcClient createRpcClient(@Nullable ConfigHelper<RpcClient> helper) {
         if (helper instanceof OfMember(MemberOptions options)) {
-            return new PeerClient(options.network());
+            return options.client();
         }
         throw new IllegalStateException("the RPC client must be created for a member");
     }

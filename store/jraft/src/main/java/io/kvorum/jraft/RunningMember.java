@@ -2,15 +2,20 @@ package io.kvorum.jraft;
 
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import io.kvorum.jraft.MemberState.Closed;
+import io.kvorum.jraft.MemberState.Failed;
+import io.kvorum.jraft.MemberState.Removed;
+import io.kvorum.jraft.MemberState.Running;
+import io.kvorum.jraft.MemberState.Starting;
+import io.kvorum.jraft.membership.AvailabilityLog;
 import io.kvorum.jraft.membership.MemberChanges;
 import io.kvorum.jraft.membership.Membership;
 import io.kvorum.jraft.membership.PeerDiscovery;
 import io.kvorum.jraft.storage.DiskSpaceGuard;
-import io.kvorum.jraft.storage.LogEntryCodec;
 import io.kvorum.jraft.storage.LogFiles;
 import io.kvorum.jraft.storage.LogRetention;
 import io.kvorum.jraft.storage.LogUnusable;
@@ -36,6 +41,7 @@ import io.kvorum.jraft.wire.proto.MembersRequest;
 import io.kvorum.jraft.wire.proto.ProgressRequest;
 import io.kvorum.jraft.wire.proto.ProgressResponse;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
@@ -51,6 +57,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -64,14 +71,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A started member: JRaft's node and the components around it. Thread-safe. */
+/**
+ * A started member: JRaft's node and the components around it. Thread-safe. An event that fits none of these transitions of its
+ * {@link MemberState} is ignored:
+ *
+ * <pre>
+ *   Starting          -> Running   JRaft's node is initialized
+ *   Starting, Running -> Failed    the log storage or the state machine fails
+ *   Running, Failed   -> Removed   the log or a peer reports that this member was removed
+ *   any other state   -> Closed    the member is closed, or its start fails
+ * </pre>
+ */
 final class RunningMember implements StateMachineDriver.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     /** A marker file that records that this member was removed. */
     private static final String REMOVED = "removed";
 
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(5);
-    private static final Duration HAND_OVER_DEADLINE = Duration.ofSeconds(1);
 
     private final JRaftLogConfig config;
     private final MembershipHistory memberships = new MembershipHistory();
@@ -89,22 +105,20 @@ final class RunningMember implements StateMachineDriver.Listener {
     private final PeerDiscovery peerDiscovery;
     private final StateMachineQueries questions;
     private final ReadBarriers barriers;
-    private final AtomicBoolean isRemoved = new AtomicBoolean();
-    private final AtomicBoolean handingOn = new AtomicBoolean();
-    private final AtomicBoolean takingSnapshot = new AtomicBoolean();
     private final LogRetention retention;
     private final SnapshotDirectory.Transfers transfers;
-    private final AtomicReference<@Nullable RuntimeException> whatFailed = new AtomicReference<>();
+    private final MemberOptions options;
+    private final PeerClient client;
+    private final Proposals proposals;
+    private final Membership membership;
+    private final MemberChanges changes;
+    private final AvailabilityLog availabilityLog;
+    private final AtomicReference<MemberState> state = new AtomicReference<>(new Starting());
+    private final LeadershipTransfer leadershipTransfer;
+    private final AtomicBoolean isTakingSnapshot = new AtomicBoolean();
     private volatile Leadership leadership = new Leadership(0, null, false);
+    /** JRaft's name for the leader that this member follows; null if it follows none. */
     private volatile @Nullable PeerId leader;
-    private volatile @Nullable String broken;
-    private volatile boolean closing;
-    private volatile @Nullable PeerClient client;
-    /** Null until the JRaft node runs, because proposals need the peer client that the node creates during startup. */
-    private volatile @Nullable Proposals proposals;
-
-    private volatile @Nullable Membership membership;
-    private volatile @Nullable MemberChanges changes;
 
     private RunningMember(JRaftLogConfig config, StateMachine machine, UnaryOperator<Bytes> answering)
             throws IOException {
@@ -113,7 +127,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.timers = ((TwoThreadTimers) JRaftUtils.raftTimerFactory()).threads();
         this.applier = new StateMachineDriver(config.self(), machine, config.limits(), memberships, this);
         Files.createDirectories(config.directory());
-        this.space = new DiskSpaceGuard(config.directory(), this::noSpace, timers);
+        this.space = new DiskSpaceGuard(config.directory(), this::noSpace);
         space.keepReserve();
         this.retention = new LogRetention(config.snapshotEntries(), this::followers, space::usable);
         this.files = new LogFiles(
@@ -130,6 +144,7 @@ final class RunningMember implements StateMachineDriver.Listener {
                 new OutgoingState(config.directory().resolve("outgoing"), machine, timers),
                 new IncomingState(config.directory().resolve("incoming"), space::awaitSpaceForState, timers));
         this.node = new MemberNode(PeerRpcFactory.GROUP, name);
+        this.leadershipTransfer = new LeadershipTransfer(node, timers);
         this.peerDiscovery = new PeerDiscovery(
                 node,
                 PeerName.member(name, false),
@@ -138,11 +153,27 @@ final class RunningMember implements StateMachineDriver.Listener {
                 this::appliedIndex,
                 () -> leader,
                 network.workers(),
-                timers,
+                machine::nameOf,
                 this::removed);
-        this.barriers = new ReadBarriers(node, () -> applier.applied().index(), isRemoved::get, this::noQuorum);
+        this.barriers = new ReadBarriers(
+                node, () -> applier.applied().index(), () -> state.get() instanceof Removed, this::noQuorum);
         this.commits =
                 new CommitNotifier(node, name, files, () -> leadership, this::newestMembers, network.workers(), timers);
+        this.options = new MemberOptions(config, network);
+        this.client = options.client();
+        this.proposals = new Proposals(
+                config.limits(),
+                node,
+                name.toString(),
+                client,
+                () -> leader,
+                network.workers(),
+                timers,
+                space,
+                new UndecidedEntries(barriers::await));
+        this.membership = new Membership(node, client, name.toString(), this::newestMembers);
+        this.changes = new MemberChanges(node, name.toString(), membership, client, () -> leader, peerDiscovery::greet);
+        this.availabilityLog = new AvailabilityLog(machine::nameOf, client::connectFailure, System::nanoTime);
     }
 
     static RunningMember start(JRaftLogConfig config, StateMachine machine, UnaryOperator<Bytes> answering) {
@@ -164,8 +195,7 @@ final class RunningMember implements StateMachineDriver.Listener {
      * cluster must still find itself in the configuration after its address has changed.
      */
     private PeerId ownName() throws IOException {
-        var options = new com.alipay.sofa.jraft.option.RaftOptions();
-        SnapshotDirectory.newest(config.directory().resolve("snapshot"), options)
+        SnapshotDirectory.newest(config.directory().resolve("snapshot"), new RaftOptions())
                 .ifPresent(this::noteMembers);
         PeerId advertised = PeerName.of(config.self(), config.advertised());
         for (Member member : newestMembers()) {
@@ -184,22 +214,12 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     private void noteMembers(SnapshotMeta meta) {
         retention.marked(meta.getLastIncludedIndex(), 0);
-        boolean isNewest = memberships.at(meta.getLastIncludedIndex()).isEmpty();
-        if (isNewest && meta.getOldPeersCount() == 0) {
-            memberships.note(
-                    meta.getLastIncludedIndex(),
-                    new Configuration(
-                            meta.getPeersList().stream()
-                                    .map(LogEntryCodec::parsed)
-                                    .toList(),
-                            meta.getLearnersList().stream()
-                                    .map(LogEntryCodec::parsed)
-                                    .toList()));
+        if (memberships.at(meta.getLastIncludedIndex()).isEmpty()) {
+            applier.noteMembers(meta);
         }
     }
 
     private void run() {
-        var options = new MemberOptions(config, network);
         options.setFsm(applier);
         options.setServiceFactory(new MemberServices(files, transfers, space));
         RaftRpcServerFactory.addRaftRequestProcessors(server, network.workers(), network.workers());
@@ -223,31 +243,20 @@ final class RunningMember implements StateMachineDriver.Listener {
         // Starts the listener in parallel with the JRaft node, because both mostly load classes. Until the node runs,
         // peers get an error response.
         var listening = new FutureTask<Void>(this::listen, null);
-        Thread.ofPlatform().daemon().name("peer-listen").start(listening);
+        Threads.startPlatform("peer-listen", listening);
         try {
             if (!node.init(options)) {
                 throw new LogUnusable("could not start the Raft log in %s: %s".formatted(config.directory(), whyNot()));
             }
             options.allowFor(GcPauses.ofThisProcess());
-            PeerClient started = node.client();
-            client = started;
-            proposals = new Proposals(
-                    config.limits(),
-                    node,
-                    name.toString(),
-                    started,
-                    () -> leader,
-                    network.workers(),
-                    timers,
-                    space,
-                    new UndecidedEntries(barriers::await));
-            commits.startWith(started);
-            peerDiscovery.startWith(started);
-            var made = new Membership(node, started, name.toString(), this::newestMembers);
-            membership = made;
-            changes = new MemberChanges(node, name.toString(), made, started, () -> leader, peerDiscovery::greet);
+            commits.startWith(client);
+            become(new Running());
+            peerDiscovery.startWith(client, this::logAvailability);
             await(listening);
         } catch (RuntimeException e) {
+            become(new Closed());
+            space.close();
+            peerDiscovery.stop();
             stopNode();
             throw e;
         }
@@ -278,13 +287,19 @@ final class RunningMember implements StateMachineDriver.Listener {
         }
     }
 
+    /** Returns false, and keeps the current state, if there is no such transition. */
+    private boolean become(MemberState next) {
+        return state.getAndUpdate(now -> now.canBecome(next) ? next : now).canBecome(next);
+    }
+
     private String whyNot() {
-        RuntimeException cause = whatFailed.get();
-        if (cause != null) {
-            return String.valueOf(cause.getMessage());
+        return state.get() instanceof Failed(String reason) ? reason : "see the preceding log messages for the reason";
+    }
+
+    private void logAvailability() {
+        if (state.get() instanceof Running) {
+            availabilityLog.update(members(), peerDiscovery.hasLeader());
         }
-        String known = broken;
-        return known != null ? known : "see the preceding log messages for the reason";
     }
 
     private ProgressResponse progress() {
@@ -296,27 +311,22 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     Proposals proposals() {
-        Proposals made = proposals;
-        if (made == null) {
-            throw new LogUnavailable("this member's Raft log is starting");
-        }
-        return made;
+        return afterStart(proposals);
     }
 
     Membership membership() {
-        Membership made = membership;
-        if (made == null) {
-            throw new LogUnavailable("this member's Raft log is starting");
-        }
-        return made;
+        return afterStart(membership);
     }
 
     MemberChanges changes() {
-        MemberChanges made = changes;
-        if (made == null) {
+        return afterStart(changes);
+    }
+
+    private <T> T afterStart(T component) {
+        if (state.get() instanceof Starting) {
             throw new LogUnavailable("this member's Raft log is starting");
         }
-        return made;
+        return component;
     }
 
     /**
@@ -391,19 +401,19 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     /** Handles this member's removal, reported by a peer or by the log. All further calls fail with an error that reports the removal. */
     private void removed() {
-        if (closing || !isRemoved.compareAndSet(false, true)) {
+        var reason = new MemberRemoved(config.self());
+        if (!become(new Removed("it is no longer a member: " + reason.getMessage()))) {
             return;
         }
-        var reason = new MemberRemoved(config.self());
         try {
             Files.writeString(config.directory().resolve(REMOVED), "this member was removed from its cluster\n");
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to record that this member was removed");
         }
         peerDiscovery.stop();
-        proposals().stop(String.valueOf(reason.getMessage()));
+        proposals.stop(String.valueOf(reason.getMessage()));
         applier.fail("it is no longer a member", reason);
-        Thread.ofVirtual().name("removed-member").start(() -> node.shutdown());
+        Threads.start("removed-member", () -> node.shutdown());
     }
 
     private List<Member> newestMembers() {
@@ -420,7 +430,7 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     /** Reports the members to the state machine. Checks again soon if a membership change is not applied yet. */
     void showMembers() {
-        if (closing) {
+        if (state.get() instanceof Closed) {
             return;
         }
         List<Member> shown = applier.showMembers(appliedIndex());
@@ -437,33 +447,28 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     private LogUnavailable noQuorum(String detail) {
-        String known = broken;
         return new LogUnavailable(
-                known != null
-                        ? "this member's Raft log has failed: " + known
-                        : "no leader with a quorum responded (%s); last known leader: %s"
-                                .formatted(detail, leadership.leader() == null ? "none" : leadership.leader()));
+                switch (Objects.requireNonNull(state.get())) {
+                    case Failed(String reason) -> "this member's Raft log has failed: " + reason;
+                    case Removed(String reason) -> "this member's Raft log has failed: " + reason;
+                    case Starting _, Running _, Closed _ ->
+                        "no leader with a quorum responded (%s); last known leader: %s"
+                                .formatted(detail, leadership.leader() == null ? "none" : leadership.leader());
+                });
     }
 
     // Disaster recovery and snapshots
 
     Bytes ask(MemberId member, Bytes question, Deadline deadline) {
-        PeerClient via = client;
         PeerId peer = membership().nameOf(member).orElseThrow(() -> new LogUnavailable("there is no member " + member));
-        if (via == null) {
-            throw new LogUnavailable("this member's Raft log is starting");
-        }
-        return StateMachineQueries.ask(via, name.toString(), peer, question, deadline);
+        return StateMachineQueries.ask(client, name.toString(), peer, question, deadline);
     }
 
     /** Changes the cluster ID first, so that no member of the old cluster can connect to the new one. */
     void resetToSelf(long newClusterId, Deadline deadline) {
         cluster.replace(newClusterId);
         server.dropAll("this member was reset to a single-member cluster");
-        PeerClient via = client;
-        if (via != null) {
-            via.dropAll("this member was reset to a single-member cluster");
-        }
+        client.dropAll("this member was reset to a single-member cluster");
         resetToSelf(deadline);
     }
 
@@ -482,19 +487,14 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     /** A member that cannot write transfers leadership, if there is another member. */
     private void noSpace() {
-        if (node.isLeader(false) && handingOn.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("lead-hand-over").start(() -> {
-                var _ = node.transferLeadershipTo(PeerId.ANY_PEER);
-                timers.schedule(() -> handingOn.set(false), 5, TimeUnit.SECONDS);
-            });
-        }
+        leadershipTransfer.request();
     }
 
     void requestSnapshot() {
         if (!space.isSpaceForSnapshot()) {
             return; // JRaft treats a failed snapshot as fatal
         }
-        if (!takingSnapshot.compareAndSet(false, true)) {
+        if (!isTakingSnapshot.compareAndSet(false, true)) {
             return;
         }
         long upTo = applier.applied().index();
@@ -502,23 +502,22 @@ final class RunningMember implements StateMachineDriver.Listener {
         // Uses a new thread, because JRaft's queue may be full and the current thread may be its consumer. The network
         // threads are unsuitable too: they reject tasks when busy, which would permanently stop this member from
         // applying entries.
-        Thread.ofVirtual()
-                .name("snapshot-request")
-                .start(() -> node.snapshot(status -> {
+        Threads.start(
+                "snapshot-request",
+                () -> node.snapshot(status -> {
                     if (status.isOk()) {
                         retention.marked(upTo, bytes);
                     }
-                    takingSnapshot.set(false);
+                    isTakingSnapshot.set(false);
                 }));
     }
 
     private List<FollowerReport> followers() {
-        PeerClient via = client;
-        return via != null && leadership.isSelf() ? via.followers() : List.of();
+        return leadership.isSelf() ? client.followers() : List.of();
     }
 
     private void failed(RuntimeException cause) {
-        whatFailed.compareAndSet(null, cause);
+        broken(String.valueOf(cause.getMessage()));
         LOG.atError().setCause(cause).log("the Raft log storage failed");
     }
 
@@ -541,54 +540,38 @@ final class RunningMember implements StateMachineDriver.Listener {
     @Override
     public void leaderIs(@Nullable PeerId now) {
         leader = now;
-        PeerClient via = client;
-        if (now != null && via != null) {
-            via.checkConnection(now.getEndpoint(), true); // proposals will be forwarded to the leader
+        if (now != null) {
+            client.checkConnection(now.getEndpoint(), true); // proposals will be forwarded to the leader
         }
     }
 
     @Override
     public void appliedUpTo(long index) {
         commits.tell();
-        if (!closing && retention.isMarkDue(index, applier.passedBytes())) {
+        if (!(state.get() instanceof Closed) && retention.isMarkDue(index, applier.passedBytes())) {
             requestSnapshot();
         }
     }
 
     @Override
     public void broken(String reason) {
-        RuntimeException cause = whatFailed.get();
-        broken = cause == null ? reason : String.valueOf(cause.getMessage());
+        become(new Failed(reason));
     }
 
     void close() {
-        closing = true;
+        become(new Closed());
         space.close();
         peerDiscovery.stop();
-        proposals().stop("this member is stopping");
+        proposals.stop("this member is stopping");
         handOver();
         stopNode();
-        proposals().abandon();
+        proposals.abandon();
     }
 
     /** Transfers leadership to avoid an election timeout. If that fails, the other members elect a leader. */
     void handOver() {
-        boolean isAlone =
-                newestMembers().stream().filter(member -> !member.isLearner()).count() < 2;
-        if (isAlone
-                || !node.isLeader(false)
-                || !node.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
-            return;
-        }
-        var deadline = Deadline.in(HAND_OVER_DEADLINE);
-        try {
-            while (!isLedByAnother()) {
-                deadline.pause("transfer leadership");
-            }
-        } catch (LogUnavailable e) {
-            LOG.atInfo()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to transfer leadership; the other members will elect a leader");
+        if (newestMembers().stream().filter(member -> !member.isLearner()).count() > 1) {
+            leadershipTransfer.run(this::isLedByAnother);
         }
     }
 
@@ -599,16 +582,8 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     private void stopNode() {
         server.shutdown();
-        node.shutdown();
-        Thread joining = Thread.ofVirtual().start(() -> {
-            try {
-                node.join();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        });
         try {
-            if (!joining.join(STOP_DEADLINE)) {
+            if (!node.stop(STOP_DEADLINE)) {
                 LOG.atWarn().addKeyValue("deadline", STOP_DEADLINE).log("the Raft log did not stop in time");
             }
         } catch (InterruptedException _) {

@@ -19,6 +19,7 @@ import io.kvorum.jraft.transfer.StateFiles;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Invariant;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Member;
@@ -219,7 +220,7 @@ final class StateMachineDriver extends StateMachineAdapter {
      */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        Thread.ofPlatform().daemon().name("snapshot-mark").start(() -> done.run(mark(writer)));
+        Threads.startPlatform("snapshot-mark", () -> done.run(mark(writer)));
     }
 
     private Status mark(SnapshotWriter writer) {
@@ -272,7 +273,7 @@ final class StateMachineDriver extends StateMachineAdapter {
         LOG.atInfo().addKeyValue("position", position).log("loaded a snapshot from another member");
     }
 
-    private void noteMembers(SnapshotMeta meta) {
+    void noteMembers(SnapshotMeta meta) {
         if (meta.getOldPeersCount() == 0) {
             var peers = meta.getPeersList().stream().map(LogEntryCodec::parsed).toList();
             var learners =

@@ -10,6 +10,7 @@ import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.proto.MachineRequest;
 import io.kvorum.jraft.wire.proto.MachineResponse;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.LogUnavailable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -37,7 +38,7 @@ final class StateMachineQueries {
         if (!free.tryAcquire()) {
             return;
         }
-        Thread.ofVirtual().name("machine-question").start(() -> {
+        Threads.start("machine-question", () -> {
             try {
                 Bytes answer =
                         answering.apply(Bytes.copyOf(request.getQuestion().asReadOnlyByteBuffer()));

@@ -1,7 +1,7 @@
 package io.kvorum.jraft;
 
 import io.kvorum.jraft.time.Deadline;
-import io.kvorum.raft.LogUnavailable;
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class UndecidedEntries {
         rejections.add(rejection);
         if (!isWaiting) {
             isWaiting = true;
-            Thread.ofVirtual().name("undecided-entries").start(this::waitForAll);
+            Threads.start("undecided-entries", this::waitForAll);
         }
     }
 
@@ -38,8 +38,8 @@ final class UndecidedEntries {
         for (List<Runnable> some = next(); !some.isEmpty(); some = next()) {
             try {
                 barrier.accept(Deadline.in(TIMEOUT));
-            } catch (LogUnavailable _) {
-                // there is no leader, or this member is stopping: the outcome stays unknown
+            } catch (RuntimeException _) {
+                // usually there is no leader, or this member is stopping: the outcome stays unknown
             }
             some.forEach(Runnable::run);
         }

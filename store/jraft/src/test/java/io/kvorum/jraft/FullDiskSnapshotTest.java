@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,20 +85,17 @@ class FullDiskSnapshotTest {
 
         public static void main(String[] arguments) throws Exception {
             Path disk = Path.of(arguments[0]).resolve("log");
-            try (var timers = Executors.newSingleThreadScheduledExecutor()) {
-                var space = new DiskSpaceGuard(disk, () -> {}, timers);
-                SegmentedLog log = SegmentedLog.open(disk.resolve("files"), LogSizes.DEFAULT, _ -> {}, space);
-                Path ballast = disk.resolve("ballast");
-                fill(ballast);
-                Thread resetting = Thread.ofVirtual().start(() -> log.reset(100));
-                Eventually.until(
-                        "it waits for disk space", () -> space.shortage().isPresent());
-                Files.delete(ballast);
+            var space = new DiskSpaceGuard(disk, () -> {});
+            SegmentedLog log = SegmentedLog.open(disk.resolve("files"), LogSizes.DEFAULT, _ -> {}, space);
+            Path ballast = disk.resolve("ballast");
+            fill(ballast);
+            Thread resetting = Thread.ofVirtual().start(() -> log.reset(100));
+            Eventually.until("it waits for disk space", () -> space.shortage().isPresent());
+            Files.delete(ballast);
 
-                resetting.join();
-                assertThat(log.firstIndex()).isEqualTo(100);
-                assertThat(space.shortage()).isEmpty();
-            }
+            resetting.join();
+            assertThat(log.firstIndex()).isEqualTo(100);
+            assertThat(space.shortage()).isEmpty();
             System.exit(0);
         }
 

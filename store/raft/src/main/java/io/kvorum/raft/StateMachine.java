@@ -29,6 +29,11 @@ public interface StateMachine {
     /** Reports a change of the committed membership. Must not block. */
     void membersChanged(List<Member> members);
 
+    /** The name of a member for log messages; its ID if it has no name yet. Called on any thread. Must not block. */
+    default String nameOf(MemberId member) {
+        return member.toString();
+    }
+
     /** The disk space that {@link #saveSnapshot} needs; 0 if unknown. Called on any thread. */
     default long stateBytes() {
         return 0;

@@ -31,6 +31,41 @@ public final class Logging {
             "com.google",
             "software.amazon");
 
+    /** JRaft's messages about unreachable peers, elections and restarts. {@code AvailabilityLog} logs each outage once instead. */
+    static final List<String> ROUTINE_RAFT_MESSAGES = List.of(
+            "Fail to connect {}, remoting",
+            "Fail to init sending channel",
+            "Fail to check replicator connection",
+            "Fail to check install snapshot connection",
+            "Fail to start replicator",
+            "Fail to add a replicator",
+            "Fail to add a learner replicator",
+            "Fail to issue RPC",
+            "Heartbeat to peer {} failure",
+            "Node {} channel init failed",
+            "Node {} PreVote to {} error",
+            "Node {} RequestVote to {} error",
+            "Node {} received invalid PreVoteResponse",
+            "Node {} received invalid RequestVoteResponse",
+            "Node {} received stale RequestVoteResponse",
+            "Node {} raise term",
+            "Node {} ignore stale AppendEntriesRequest",
+            "Node {} reject term_unmatched AppendEntriesRequest",
+            "Node {} received AppendEntriesRequest while installing snapshot",
+            "Node {} is not in active state",
+            "Node {} can't do preVote as it is not in conf",
+            "Node {} steps down when alive nodes",
+            "Candidate node {} term {} steps down",
+            "Replicator {} stops sending entries",
+            "Replicator {} id is null when timeout",
+            "Replicator {} is installing snapshot",
+            "Fail, response term {} dismatch",
+            "Node {} start the learner replicator failed",
+            "Node {} start the replicator failed",
+            "Fail to run ConfigurationChangeDone",
+            "ThreadId: {} already destroyed",
+            "FSMCaller is stopped");
+
     private static final int OLDER_FILES = 4;
     private static final FileSize LARGEST_FILE = FileSize.valueOf("10MB");
 
@@ -108,7 +143,7 @@ public final class Logging {
 
     private static void setLevels(LoggerContext context, Logger root, boolean isVerbose) {
         if (!isVerbose) {
-            context.addTurboFilter(new RepeatedLogFilter("com.alipay.sofa", System::nanoTime));
+            context.addTurboFilter(new RepeatedLogFilter("com.alipay.sofa", ROUTINE_RAFT_MESSAGES, System::nanoTime));
         }
         root.setLevel(isVerbose ? Level.DEBUG : Level.INFO);
         QUIET.forEach(name -> context.getLogger(name).setLevel(isVerbose ? Level.INFO : Level.WARN));

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Suppresses repeated log messages from a library. A library that retries an offline server four times a second would otherwise fill a
+ * Suppresses the routine and the repeated log messages of a library. A library that retries an offline server four times a second would otherwise fill a
  * small disk. Thread-safe.
  */
 final class RepeatedLogFilter extends TurboFilter {
@@ -21,12 +22,17 @@ final class RepeatedLogFilter extends TurboFilter {
     private static final int MOST = 2000;
 
     private final String prefix;
+    private final List<String> routine;
     private final LongSupplier nanoTime;
     private final Map<String, Long> lastSaid = new ConcurrentHashMap<>();
 
-    /** @param prefix the name prefix of the loggers to filter */
-    RepeatedLogFilter(String prefix, LongSupplier nanoTime) {
+    /**
+     * @param prefix the name prefix of the loggers to filter
+     * @param routine the beginnings of the message formats that are never logged
+     */
+    RepeatedLogFilter(String prefix, List<String> routine, LongSupplier nanoTime) {
         this.prefix = prefix;
+        this.routine = List.copyOf(routine);
         this.nanoTime = nanoTime;
     }
 
@@ -42,6 +48,9 @@ final class RepeatedLogFilter extends TurboFilter {
                 || !logger.getName().startsWith(prefix)
                 || !level.isGreaterOrEqual(logger.getEffectiveLevel())) {
             return FilterReply.NEUTRAL;
+        }
+        if (routine.stream().anyMatch(format::startsWith)) {
+            return FilterReply.DENY;
         }
         long now = nanoTime.getAsLong();
         Long due = lastSaid.size() < MOST ? lastSaid.putIfAbsent(format, now) : lastSaid.get(format);

@@ -27,12 +27,9 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Embedded etcd: the in-process datastore that every server is a member of, with the etcd API. */
 public final class EmbeddedEtcd implements ServerStore {
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEtcd.class);
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
     private static final Duration DEFRAGMENTATION_LIMIT = Duration.ofMinutes(10);
 
@@ -101,10 +98,6 @@ public final class EmbeddedEtcd implements ServerStore {
     private void awaitLeader() throws InterruptedException {
         if (EmbeddedStoreStartup.awaitLeader(store(), LEADER_LIMIT)) {
             StoreOrigin.markVoted(directory());
-        } else {
-            LOG.atWarn()
-                    .addKeyValue("waited", LEADER_LIMIT)
-                    .log("no quorum: writes fail until a majority of the servers is running");
         }
     }
 

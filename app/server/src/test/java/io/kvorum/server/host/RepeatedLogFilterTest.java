@@ -17,7 +17,7 @@ class RepeatedLogFilterTest {
     private final ListAppender<ILoggingEvent> said = new ListAppender<>();
 
     private Logger logger(String name) {
-        context.addTurboFilter(new RepeatedLogFilter("library", time::get));
+        context.addTurboFilter(new RepeatedLogFilter("library", Logging.ROUTINE_RAFT_MESSAGES, time::get));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         said.start();
@@ -35,6 +35,17 @@ class RepeatedLogFilterTest {
         }
 
         assertThat(said.list).hasSize(2);
+    }
+
+    @Test
+    void routineRaftMessagesAreDroppedAndErrorsAreKept() {
+        Logger library = logger("library.core");
+
+        library.error("Fail to init sending channel to {}, group: {}.", "peer", "kvorum");
+        library.warn("Node {} PreVote to {} error: {}.", "self", "peer", "refused");
+        library.error("Fail to init log storage.");
+
+        assertThat(said.list).extracting(ILoggingEvent::getMessage).containsExactly("Fail to init log storage.");
     }
 
     @Test

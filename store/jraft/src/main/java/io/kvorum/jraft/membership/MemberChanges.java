@@ -12,6 +12,7 @@ import io.kvorum.jraft.wire.proto.MemberPlace;
 import io.kvorum.jraft.wire.proto.MembersRequest;
 import io.kvorum.jraft.wire.proto.MembersResponse;
 import io.kvorum.jraft.wire.proto.MembersResponse.Outcome;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
@@ -208,7 +209,7 @@ public final class MemberChanges {
             return;
         }
         Deadline deadline = Deadline.in(Duration.ofMillis(request.getTimeoutMillis()));
-        Thread.ofVirtual().name("members-change").start(() -> {
+        Threads.start("members-change", () -> {
             try {
                 reply.accept(here(request, deadline));
             } finally {

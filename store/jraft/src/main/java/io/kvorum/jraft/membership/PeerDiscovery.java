@@ -13,17 +13,17 @@ import io.kvorum.jraft.wire.proto.Greeting;
 import io.kvorum.jraft.wire.proto.Greeting.Standing;
 import io.kvorum.jraft.wire.proto.KnownPlace;
 import io.kvorum.jraft.wire.proto.MemberPlace;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,13 +54,14 @@ public final class PeerDiscovery {
     private final LongSupplier appliedIndex;
     private final Supplier<@Nullable PeerId> leader;
     private final Executor executor;
-    private final ScheduledExecutorService timers;
+    private final Function<MemberId, String> names;
     private final Runnable removed;
+    private final BackgroundTask task;
     /** The time since which this learner appears to be absent from the configuration; 0 if it is not absent. */
     private final AtomicLong strangerSince = new AtomicLong();
 
     private volatile @Nullable PeerClient client;
-    private volatile boolean stopped;
+    private volatile Runnable afterProbe = () -> {};
 
     public PeerDiscovery(
             Node node,
@@ -70,7 +71,7 @@ public final class PeerDiscovery {
             LongSupplier appliedIndex,
             Supplier<@Nullable PeerId> leader,
             Executor executor,
-            ScheduledExecutorService timers,
+            Function<MemberId, String> names,
             Runnable removed) {
         this.node = node;
         this.self = self;
@@ -79,53 +80,54 @@ public final class PeerDiscovery {
         this.appliedIndex = appliedIndex;
         this.leader = leader;
         this.executor = executor;
-        this.timers = timers;
+        this.names = names;
         this.removed = removed;
+        this.task = BackgroundTask.named("peer-discovery")
+                .every(() -> hasLeader() ? ROUTINE : SEARCH)
+                .backoff(SEARCH, SEARCH)
+                .uninterruptible()
+                .build(this::probe);
     }
 
-    public void startWith(PeerClient with) {
+    /** @param afterProbe runs after each periodic probe, always on the same thread */
+    public void startWith(PeerClient with, Runnable afterProbe) {
+        this.afterProbe = afterProbe;
         client = with;
         with.whenConnected(peer -> greet(with, peer));
-        look();
+        task.start();
     }
 
     public void stop() {
-        stopped = true;
+        task.cancel();
     }
 
-    private void look() {
-        PeerClient via = client;
-        if (stopped || via == null) {
-            return;
-        }
-        PeerId follows = leader.get();
-        boolean isSettled = follows != null || node.isLeader(false);
-        try {
-            timers.schedule(this::look, (isSettled ? ROUTINE : SEARCH).toMillis(), TimeUnit.MILLISECONDS);
-            executor.execute(() -> lookNow(via, follows));
-        } catch (RejectedExecutionException _) {
-            // Stopping or busy: the next check retries.
-        }
+    public boolean hasLeader() {
+        return leader.get() != null || node.isLeader(false);
     }
 
-    private void lookNow(PeerClient via, @Nullable PeerId follows) {
+    private void probe() {
         checkStanding();
-        if (node.isLeader(false)) {
-            return;
-        }
-        for (Member member : memberships.latest().orElse(List.of())) {
-            PeerId peer = PeerName.of(member);
-            boolean isMeant = follows == null || follows.equals(peer);
-            if (isMeant && !member.id().equals(self.id()) && via.checkConnection(peer.getEndpoint(), true)) {
-                greet(via, peer);
+        if (!node.isLeader(false)) {
+            PeerClient via = Objects.requireNonNull(client);
+            PeerId follows = leader.get();
+            for (Member member : memberships.latest().orElse(List.of())) {
+                PeerId peer = PeerName.of(member);
+                // Nothing else makes a follower notice that another follower has returned.
+                boolean isMeant = follows == null
+                        || follows.equals(peer)
+                        || via.connectFailure(member.id()).isPresent();
+                if (isMeant && !member.id().equals(self.id()) && via.checkConnection(peer.getEndpoint(), true)) {
+                    greet(via, peer);
+                }
             }
         }
+        afterProbe.run();
     }
 
     /** Sends the known addresses to a member. The asynchronous response may report that this member was removed. */
     public void greet(PeerId peer) {
         PeerClient via = client;
-        if (via != null && !stopped) {
+        if (via != null && !task.isClosed()) {
             greet(via, peer);
         }
     }
@@ -205,10 +207,10 @@ public final class PeerDiscovery {
 
     private void spread(List<MemberId> news) {
         PeerClient via = client;
-        if (news.isEmpty() || via == null || stopped) {
+        if (news.isEmpty() || via == null || task.isClosed()) {
             return;
         }
-        LOG.atInfo().addKeyValue("members", news).log("member addresses changed");
+        LOG.atInfo().addKeyValue("members", news.stream().map(names).toList()).log("member addresses changed");
         executor.execute(() -> {
             via.dialAgain(news);
             for (Member member : memberships.latest().orElse(List.of())) {
@@ -237,7 +239,7 @@ public final class PeerDiscovery {
      */
     private void isStranger(long applied) {
         Optional<Member> before = memberships.lastSeen(self.id(), applied);
-        if (before.isEmpty() || stopped) {
+        if (before.isEmpty() || task.isClosed()) {
             return; // this member is still being added
         }
         boolean hasVoted = !before.get().isLearner();

@@ -2,6 +2,7 @@ package io.kvorum.jraft.storage;
 
 import io.kvorum.jraft.log.DiskFullListener;
 import io.kvorum.jraft.time.Deadline;
+import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -9,9 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,17 +33,16 @@ public final class DiskSpaceGuard implements DiskFullListener {
     private final Path reserve;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Runnable onShortage;
-    private final ScheduledExecutorService timers;
     private volatile @Nullable FileStore disk;
     private volatile @Nullable String shortage;
     private volatile @Nullable String voteTrouble;
     private volatile @Nullable String stateTrouble;
-    private final AtomicBoolean retrying = new AtomicBoolean();
+    private volatile boolean isStateShortageLogged;
+    private volatile @Nullable BackgroundTask voteRetry;
     private volatile Runnable retry = () -> {};
 
     /** @param onShortage must not block */
-    public DiskSpaceGuard(Path directory, Runnable onShortage, ScheduledExecutorService timers) {
-        this.timers = timers;
+    public DiskSpaceGuard(Path directory, Runnable onShortage) {
         this.directory = directory;
         this.reserve = directory.resolve("reserve");
         this.onShortage = onShortage;
@@ -77,6 +75,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     void voteWritten() {
         voteTrouble = null;
+        cancelVoteRetry();
     }
 
     void voteNotWritten(Path file, IOException failure) {
@@ -85,25 +84,25 @@ public final class DiskSpaceGuard implements DiskFullListener {
                     .addKeyValue("file", file)
                     .addKeyValue("reason", failure.getMessage())
                     .log("failed to persist the Raft vote; this member cannot vote or lead until the write succeeds");
-            timers.schedule(this::retryVote, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+            voteRetry = BackgroundTask.named("raft-vote-retry")
+                    .after(RETRY)
+                    .every(RETRY)
+                    .uninterruptible()
+                    .start(() -> retry.run());
+            if (closed.getCount() == 0) {
+                cancelVoteRetry();
+            }
         }
         voteTrouble =
                 "%s cannot be written (%s): this member cannot vote or lead until the write succeeds; check its disk"
                         .formatted(file, failure.getMessage());
     }
 
-    private void retryVote() {
-        if (voteTrouble == null || closed.getCount() == 0) {
-            return;
+    private void cancelVoteRetry() {
+        BackgroundTask task = voteRetry;
+        if (task != null) {
+            task.cancel();
         }
-        if (retrying.compareAndSet(
-                false, true)) { // the retry blocks on the disk, so it must not run on the timer thread
-            Thread.ofVirtual().name("vote-retry").start(() -> {
-                retry.run();
-                retrying.set(false);
-            });
-        }
-        timers.schedule(this::retryVote, RETRY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -157,7 +156,8 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     private boolean awaitFreeSpace(long bytes, Deadline end) throws InterruptedException {
         while (usable() < bytes + SNAPSHOT_BYTES) {
-            if (stateTrouble == null) {
+            if (!isStateShortageLogged) {
+                isStateShortageLogged = true;
                 LOG.atError()
                         .addKeyValue("folder", directory)
                         .addKeyValue("bytes", bytes)
@@ -172,6 +172,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
                 return false;
             }
         }
+        isStateShortageLogged = false;
         return true;
     }
 
@@ -201,5 +202,6 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     public void close() {
         closed.countDown();
+        cancelVoteRetry();
     }
 }

@@ -12,6 +12,7 @@ import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.log.LogSizes;
 import io.kvorum.jraft.log.SegmentedLog;
 import io.kvorum.jraft.log.StoredEntry;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.DurationHistogram;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -34,6 +35,8 @@ public final class LogFiles implements LogStorage {
     /** The duration above which a disk write counts as slow, as in etcd. A shorter stall can already cause an election. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
+    private static final Duration SLOW_WARNING_INTERVAL = Duration.ofMinutes(10);
+
     /**
      * The delay before entries are truncated. JRaft reads an entry after releasing the lock under which it checked the index, and stops
      * if the entry is missing.
@@ -48,6 +51,7 @@ public final class LogFiles implements LogStorage {
     private final DiskFullListener watch;
     private final List<StoredEntry> recovered = new ArrayList<>();
     private final DurationHistogram syncs = DurationHistogram.ofDisk();
+    private volatile long nextSlowWarningNanos = System.nanoTime();
     private @Nullable SegmentedLog log;
 
     /** @param membersSeen is called after a membership change entry is written */
@@ -168,7 +172,8 @@ public final class LogFiles implements LogStorage {
         log().append(batch);
         long took = System.nanoTime() - begun;
         syncs.note(took);
-        if (took > SLOW.toNanos()) {
+        if (took > SLOW.toNanos() && begun - nextSlowWarningNanos >= 0) {
+            nextSlowWarningNanos = begun + SLOW_WARNING_INTERVAL.toNanos();
             LOG.atWarn()
                     .addKeyValue("took", Duration.ofNanos(took))
                     .addKeyValue("entries", batch.size())
@@ -188,7 +193,7 @@ public final class LogFiles implements LogStorage {
         }
         Runnable drop = () -> changed(() -> log().dropBefore(firstIndexKept));
         var _ = timers.schedule(
-                () -> Thread.startVirtualThread(drop), TRUNCATION_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                () -> Threads.start("raft-log-truncation", drop), TRUNCATION_DELAY.toMillis(), TimeUnit.MILLISECONDS);
         return true;
     }
 

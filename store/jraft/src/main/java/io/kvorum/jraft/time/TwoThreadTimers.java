@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 import io.kvorum.jraft.threads.PriorityThreads;
+import io.kvorum.model.task.Threads;
 import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -18,10 +19,8 @@ import java.util.concurrent.TimeUnit;
  */
 @SPI(name = "kvorum", priority = 10)
 public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler {
-    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(
-            2,
-            PriorityThreads.by(
-                    Thread.ofPlatform().daemon().name("raft-timer-", 0).factory()));
+    private final ScheduledThreadPoolExecutor threads =
+            new ScheduledThreadPoolExecutor(2, PriorityThreads.by(Threads.platform("raft-timer")));
 
     public TwoThreadTimers() {
         threads.setRemoveOnCancelPolicy(true);

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.kvorum.files.Directories;
 import io.kvorum.jraft.log.DiskFullListener;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,7 @@ public final class IncomingState {
     private final Space space;
     private final ScheduledExecutorService timers;
     private final ReentrantLock downloading = new ReentrantLock();
+    private final AtomicBoolean isFailing = new AtomicBoolean();
     private long downloads;
 
     public IncomingState(Path directory, Space space, ScheduledExecutorService timers) {
@@ -48,6 +51,11 @@ public final class IncomingState {
         if (Files.exists(directory)) {
             scheduleDiscard(0);
         }
+    }
+
+    /** Records the outcome of a download. Returns true for the first failure since the last success. */
+    boolean recordOutcome(boolean isFailure) {
+        return !isFailing.getAndSet(isFailure) && isFailure;
     }
 
     /** Returns the complete, synced files by their names in the listing. The caller moves them. */
@@ -134,7 +142,7 @@ public final class IncomingState {
     }
 
     private void scheduleDiscard(long download) {
-        Runnable discard = () -> Thread.startVirtualThread(() -> discardAfter(download));
+        Runnable discard = () -> Threads.start("download-cleanup", () -> discardAfter(download));
         var _ = timers.schedule(discard, OutgoingState.KEPT_FOR_RESUMPTION.toSeconds(), TimeUnit.SECONDS);
     }
 

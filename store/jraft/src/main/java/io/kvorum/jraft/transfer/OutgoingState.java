@@ -2,6 +2,7 @@ package io.kvorum.jraft.transfer;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import io.kvorum.files.Directories;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.StateMachine;
 import java.io.IOException;
@@ -13,10 +14,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Copies the state for members that need it, on a dedicated thread. Receivers share a copy, which is kept for a while after a failed
@@ -32,6 +35,9 @@ public final class OutgoingState {
     private final Path directory;
     private final StateMachine machine;
     private final ScheduledExecutorService timers;
+    /** True from a failed copy until the next successful one. The leader retries, and only the first failure is an error. */
+    private final AtomicBoolean isFailing = new AtomicBoolean();
+
     private @Nullable Copy newest;
     private int copies;
 
@@ -53,7 +59,7 @@ public final class OutgoingState {
             if (replaced != null) {
                 replaced.deleteIfUnused(replaced.releases);
             }
-            Thread.ofPlatform().daemon().name("state-copy").start(copy::make);
+            Threads.startPlatform("state-copy", copy::make);
         }
         copy.users++;
         return copy;
@@ -93,8 +99,9 @@ public final class OutgoingState {
                 StateFiles.writePosition(path, position);
                 StateFiles.writeMark(path);
                 files.complete(describeFiles());
+                isFailing.set(false);
             } catch (IOException | RuntimeException e) { // top of the thread
-                LOG.atError()
+                LOG.atLevel(isFailing.getAndSet(true) ? Level.DEBUG : Level.ERROR)
                         .addKeyValue("directory", path)
                         .addKeyValue("reason", e.getMessage())
                         .log("failed to copy the state for a member that needs it");
@@ -131,7 +138,7 @@ public final class OutgoingState {
             synchronized (OutgoingState.this) {
                 if (users == 0 && release == releases) {
                     newest = newest == this ? null : newest;
-                    var _ = files.thenRunAsync(this::delete, Thread::startVirtualThread);
+                    var _ = files.thenRunAsync(this::delete, work -> Threads.start("state-copy-cleanup", work));
                 }
             }
         }

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.kvorum.files.Directories;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Receives the leader's state as the newest snapshot, on a dedicated thread. Every failure is reported as EBUSY, so that the leader
@@ -32,8 +34,7 @@ public final class SnapshotDownload extends SnapshotCopier {
     private final RemoteFiles remote;
     private final IncomingState incoming;
     private final SnapshotStorage storage;
-    private final Thread receiving =
-            Thread.ofPlatform().daemon().name("snapshot-download").unstarted(this::receive);
+    private final Thread receiving = Threads.platform("snapshot-download").newThread(this::receive);
     private volatile @Nullable SnapshotReader received;
 
     public SnapshotDownload(RemoteFiles remote, IncomingState incoming, SnapshotStorage storage) {
@@ -53,8 +54,9 @@ public final class SnapshotDownload extends SnapshotCopier {
                 LocalSnapshotMetaTable listing = listing();
                 publish(listing, incoming.download(remote, listing));
                 received = storage.open();
+                incoming.recordOutcome(false);
             } catch (IOException | RuntimeException e) { // top of the thread
-                LOG.atWarn()
+                LOG.atLevel(incoming.recordOutcome(true) ? Level.WARN : Level.DEBUG)
                         .addKeyValue("reason", e.getMessage())
                         .log("failed to receive the leader's state; it will retry");
                 setError(RaftError.EBUSY, "%s", e.getMessage());

@@ -12,11 +12,13 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -196,7 +198,7 @@ public final class PeerClient implements RpcClient {
         try {
             network.workers().execute(telling);
         } catch (RejectedExecutionException _) {
-            Thread.ofVirtual().name("peer-answer").start(telling);
+            Threads.start("peer-answer", telling);
         }
     }
 
@@ -227,6 +229,11 @@ public final class PeerClient implements RpcClient {
                 link.dialAgain();
             }
         });
+    }
+
+    /** The reason why the last attempt to connect to the member failed; empty if it succeeded or none was made. */
+    public Optional<String> connectFailure(MemberId member) {
+        return Optional.ofNullable(network.connectFailures().get(member));
     }
 
     /** The peers that have responded to entries or heartbeats of this member. */

@@ -260,6 +260,7 @@ final class PeerLink {
 
         private void ready() {
             wasReady = true;
+            network.connectFailures().remove(peer);
             firstTried.countDown();
             LOG.atDebug().addKeyValue("peer", peer).log("connected to peer");
             onReady.run();
@@ -303,6 +304,7 @@ final class PeerLink {
             }
             if (!wasReady) {
                 network.addresses().failed(name, address);
+                network.connectFailures().put(peer, reason);
                 traffic.failed();
             }
             lastFailure = "%s (at %s:%d)".formatted(reason, address.getHostString(), address.getPort());

@@ -6,6 +6,7 @@ import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.kvorum.jraft.threads.PriorityThreads;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.PeerTraffic;
 import io.netty.buffer.ByteBufAllocator;
@@ -52,6 +53,7 @@ public final class PeerNetwork implements AutoCloseable {
     private final ByteBufAllocator buffers = buffers();
     private final ThreadPoolExecutor workers;
     private final Map<MemberId, TrafficCounter> traffic = new ConcurrentHashMap<>();
+    private final Map<MemberId, String> connectFailures = new ConcurrentHashMap<>();
 
     public PeerNetwork(
             MemberId self,
@@ -83,8 +85,7 @@ public final class PeerNetwork implements AutoCloseable {
                 30,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(4096),
-                PriorityThreads.by(
-                        Thread.ofPlatform().daemon().name("peer-request-", 0).factory()));
+                PriorityThreads.by(Threads.platform("peer-request")));
         workers.allowCoreThreadTimeOut(true);
     }
 
@@ -98,6 +99,11 @@ public final class PeerNetwork implements AutoCloseable {
 
     MemberId self() {
         return self;
+    }
+
+    /** The reason for each peer whose last connection attempt failed. */
+    Map<MemberId, String> connectFailures() {
+        return connectFailures;
     }
 
     TrafficCounter trafficWith(MemberId peer) {

@@ -30,7 +30,7 @@ public final class PeerServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
     private static final int MAX_TOLD = 100;
-    private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long TELL_AGAIN_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final PeerNetwork network;
     private final Map<String, Long> told = new ConcurrentHashMap<>();
@@ -82,7 +82,7 @@ public final class PeerServer implements RpcServer {
         return stream;
     }
 
-    /** Logs a rejection at most once a minute, because a peer retries many times per second. */
+    /** Logs a rejection at most once an hour, because a peer retries many times per second. */
     private void tell(String rejected, ServerCall<Frame, Frame> call) {
         long now = System.nanoTime();
         if (told.size() > MAX_TOLD) {

@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.kvorum.jraft.wire.proto.ForwardRequest;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.MemberId;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -55,7 +56,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
                 30,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(MAX_WAITING),
-                Thread.ofPlatform().daemon().name("peer-entries-" + peer).factory());
+                Threads.platform("peer-entries-" + peer));
         entries.allowCoreThreadTimeOut(true);
         call.request(64);
     }

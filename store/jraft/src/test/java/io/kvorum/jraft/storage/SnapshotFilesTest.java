@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,17 +16,14 @@ class SnapshotFilesTest {
     @Test
     void interruptedWaitForSpaceDoesNotLeaveTheDiskReportedAsFull(@TempDir Path directory) throws Exception {
         Files.createSymbolicLink(directory.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE + ".tmp"), Path.of("/dev/full"));
-        try (var timers = Executors.newSingleThreadScheduledExecutor()) {
-            var space =
-                    new DiskSpaceGuard(directory, () -> Thread.currentThread().interrupt(), timers);
-            var options = new RaftOptions();
-            var storage = new LocalSnapshotStorage(directory.toString(), "", options);
-            var files = new SnapshotFiles(directory.toString(), storage, options, space);
+        var space = new DiskSpaceGuard(directory, () -> Thread.currentThread().interrupt());
+        var options = new RaftOptions();
+        var storage = new LocalSnapshotStorage(directory.toString(), "", options);
+        var files = new SnapshotFiles(directory.toString(), storage, options, space);
 
-            assertThatThrownBy(files::sync).isInstanceOf(IOException.class).hasMessageContaining("No space left");
+        assertThatThrownBy(files::sync).isInstanceOf(IOException.class).hasMessageContaining("No space left");
 
-            assertThat(Thread.interrupted()).isTrue();
-            assertThat(space.shortage()).isEmpty();
-        }
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(space.shortage()).isEmpty();
     }
 }
