@@ -1,5 +1,6 @@
 package io.kvorum.store;
 
+import io.kvorum.model.task.BackgroundTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -17,11 +18,12 @@ public final class LeadershipListeners implements AutoCloseable {
     private final BlockingQueue<Runnable> news = new ArrayBlockingQueue<>(MAX_WAITING);
 
     private final List<Store.LeadershipListener> listeners = new ArrayList<>();
-    private final Thread teller;
+    private final BackgroundTask task;
     private @Nullable Fence fence;
 
     public LeadershipListeners() {
-        teller = Thread.ofVirtual().name("leadership").start(this::tellAll);
+        task = BackgroundTask.named("leadership-listeners").build(this::tellAll);
+        task.start();
     }
 
     public synchronized void listen(Store.LeadershipListener listener) {
@@ -47,16 +49,12 @@ public final class LeadershipListeners implements AutoCloseable {
         while (!news.offer(one)) {
             news.poll();
         }
+        task.wake();
     }
 
     private void tellAll() {
-        try {
-            while (true) {
-                tell(news.take());
-            }
-        } catch (InterruptedException e) {
-            // The thread is interrupted on close.
-            Thread.currentThread().interrupt();
+        for (Runnable next = news.poll(); next != null && !task.isClosed(); next = news.poll()) {
+            tell(next);
         }
     }
 
@@ -70,6 +68,6 @@ public final class LeadershipListeners implements AutoCloseable {
 
     @Override
     public void close() {
-        teller.interrupt();
+        task.cancel();
     }
 }

@@ -13,10 +13,12 @@ import io.kvorum.engine.watch.WatchHub;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.Lease;
+import io.kvorum.mvcc.MemberRecord;
 import io.kvorum.mvcc.Outcome;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberId;
 import io.kvorum.raft.StateMachine;
 import io.kvorum.store.Fence;
 import io.kvorum.store.LeadershipListeners;
@@ -177,7 +179,24 @@ final class Applier implements StateMachine {
 
     @Override
     public void membersChanged(List<Member> members) {
-        log.atInfo().addKeyValue("members", members).log("current cluster members");
+        List<String> described = members.stream()
+                .map(each -> "%s at %s%s"
+                        .formatted(
+                                nameOf(each.id()),
+                                each.peerAddress().getHostString(),
+                                each.isLearner() ? " (learner)" : ""))
+                .toList();
+        log.atInfo().addKeyValue("members", described).log("current cluster members");
+    }
+
+    @Override
+    public String nameOf(MemberId member) {
+        return currentReplica.get().mvcc().members().stream()
+                .filter(record ->
+                        record.id() == member.value() && !record.name().isEmpty())
+                .map(MemberRecord::name)
+                .findFirst()
+                .orElseGet(member::toString);
     }
 
     @Override

@@ -2,12 +2,12 @@ package io.kvorum.engine;
 
 import io.kvorum.engine.config.AutoCompaction;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.raft.LogUnavailable;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -19,16 +19,16 @@ import org.slf4j.LoggerFactory;
 final class AutoCompactor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AutoCompactor.class);
     /** As in etcd, revision mode checks every five minutes, and periodic mode ten times per period. */
-    private static final Duration LOOK_AT_REVISIONS = Duration.ofMinutes(5);
+    private static final Duration REVISION_CHECK_INTERVAL = Duration.ofMinutes(5);
 
-    private static final int LOOKS_A_PERIOD = 10;
+    private static final int CHECKS_PER_PERIOD = 10;
 
     private final AutoCompaction request;
     private final Consumer<Revision> compact;
     private final Supplier<Revision> newest;
     private final LongSupplier nanoTime;
     private final ArrayDeque<Seen> seen = new ArrayDeque<>();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
     private volatile boolean isLeading;
 
     AutoCompactor(
@@ -37,31 +37,23 @@ final class AutoCompactor implements AutoCloseable {
         this.compact = compact;
         this.newest = newest;
         this.nanoTime = nanoTime;
-        switch (request) {
-            case AutoCompaction.Never ignored -> {}
-            case AutoCompaction.Periodic periodic -> start(periodic.period().dividedBy(LOOKS_A_PERIOD));
-            case AutoCompaction.Revisions ignored -> start(LOOK_AT_REVISIONS);
+        Duration interval = request instanceof AutoCompaction.Periodic periodic
+                ? periodic.period().dividedBy(CHECKS_PER_PERIOD)
+                : REVISION_CHECK_INTERVAL;
+        this.task = BackgroundTask.named("auto-compaction")
+                .after(interval)
+                .every(interval)
+                .expecting(StoreException.class, LogUnavailable.class)
+                .build(this::look);
+        if (!(request instanceof AutoCompaction.Never)) {
+            task.start();
         }
     }
 
     private record Seen(long at, Revision revision) {}
 
-    private void start(Duration pause) {
-        Thread.ofVirtual().name("auto-compactor").start(() -> run(pause));
-    }
-
     void leadership(@Nullable Fence fence) {
         isLeading = fence != null;
-    }
-
-    private void run(Duration pause) {
-        try {
-            while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-                look();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /**
@@ -102,13 +94,11 @@ final class AutoCompactor implements AutoCloseable {
         } catch (StoreException.Compacted e) {
             // Nothing was written since, or another client compacted first.
             log.atDebug().addKeyValue("revision", revision).log("history is already compacted");
-        } catch (StoreException e) {
-            log.atWarn().setCause(e).addKeyValue("revision", revision).log("failed to compact history");
         }
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
     }
 }

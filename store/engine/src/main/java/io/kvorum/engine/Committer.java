@@ -65,6 +65,11 @@ final class Committer implements AutoCloseable {
         }
     }
 
+    /** Returns true if {@link #makeSpace} would wait for free disk space. */
+    synchronized boolean isBlocked(Replica replica) {
+        return isHampered && replica.pendingBytes() > MAX_PENDING_BYTES;
+    }
+
     /**
      * Schedules a flush after entries were applied.
      *

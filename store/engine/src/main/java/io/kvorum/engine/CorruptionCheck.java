@@ -1,9 +1,11 @@
 package io.kvorum.engine;
 
+import io.kvorum.backend.BackendException;
 import io.kvorum.engine.entry.ByteReader;
 import io.kvorum.engine.entry.ByteWriter;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -17,9 +19,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,49 +37,42 @@ final class CorruptionCheck implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final ReplicatedLog log;
-    private final Maintenance upkeep;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final Maintenance maintenance;
+    private final Function<MemberId, String> names;
+    private final BackgroundTask task;
     /** Limits concurrent hash computations, because each reads the whole history. Only the leader requests a hash. */
     private final Semaphore hashing = new Semaphore(2);
 
     private volatile boolean isLeading;
 
-    CorruptionCheck(ReplicatedLog log, Maintenance upkeep) {
+    /** The members that differed at the last check. Used only by the task. */
+    private List<MemberId> differing = List.of();
+
+    CorruptionCheck(ReplicatedLog log, Maintenance maintenance, Function<MemberId, String> names) {
         this.log = log;
-        this.upkeep = upkeep;
-        this.thread = Thread.ofVirtual().name("history-check").start(this::run);
+        this.maintenance = maintenance;
+        this.names = names;
+        this.task = BackgroundTask.named("corruption-check")
+                .after(AFTER_ELECTION)
+                .every(() -> isLeading ? EVERY : AFTER_ELECTION)
+                .backoff(AFTER_ELECTION, EVERY)
+                .deadline(Duration.ofHours(1))
+                .expecting(StoreException.class, LogUnavailable.class, BackendException.class)
+                .start(this::checkIfLeading);
     }
 
     void leadership(@Nullable Fence fence) {
         isLeading = fence != null;
     }
 
-    private void run() {
-        try {
-            Duration pause = AFTER_ELECTION;
-            while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                pause = isLeading ? EVERY : AFTER_ELECTION;
-                if (isLeading) {
-                    checkQuietly();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void checkIfLeading() {
+        List<MemberId> odd = isLeading ? check() : List.of();
+        if (!odd.isEmpty() && !odd.equals(differing)) {
+            logger.atError()
+                    .addKeyValue("members", odd.stream().map(names).toList())
+                    .log("corruption check found different hashes on the members");
         }
-    }
-
-    private void checkQuietly() {
-        try {
-            List<MemberId> odd = check();
-            if (!odd.isEmpty()) {
-                logger.atError()
-                        .addKeyValue("members", odd)
-                        .log("corruption check found different hashes on the members");
-            }
-        } catch (StoreException | LogUnavailable e) {
-            logger.atDebug().setCause(e).log("failed to compare the hashes of the members");
-        }
+        differing = odd;
     }
 
     /**
@@ -92,15 +86,15 @@ final class CorruptionCheck implements AutoCloseable {
         List<MemberId> odd = compare();
         for (MemberId member : odd) {
             Alarm alarm = new Alarm(member.value(), Alarm.Kind.CORRUPT);
-            if (!upkeep.alarms().contains(alarm)) {
-                upkeep.raise(alarm);
+            if (!maintenance.alarms().contains(alarm)) {
+                maintenance.raise(alarm);
             }
         }
         return odd;
     }
 
     private List<MemberId> compare() {
-        Maintenance.HistoryHash own = upkeep.hashHistory(Revision.ZERO);
+        Maintenance.HistoryHash own = maintenance.hashHistory(Revision.ZERO);
         Map<MemberId, Integer> hashes = new HashMap<>();
         hashes.put(log.self(), own.hash());
         for (Member member : log.members()) {
@@ -153,7 +147,7 @@ final class CorruptionCheck implements AutoCloseable {
             return Bytes.EMPTY;
         }
         try {
-            Maintenance.HistoryHash own = upkeep.hashHistory(upTo);
+            Maintenance.HistoryHash own = maintenance.hashHistory(upTo);
             ByteWriter answer = new ByteWriter(16);
             answer.number(own.upTo().value());
             answer.number(own.compacted().value());
@@ -168,7 +162,6 @@ final class CorruptionCheck implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 }

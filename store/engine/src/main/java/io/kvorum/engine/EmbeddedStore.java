@@ -144,7 +144,7 @@ public final class EmbeddedStore implements Store {
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
-        corruptionCheck = new CorruptionCheck(log, maintenance);
+        corruptionCheck = new CorruptionCheck(log, maintenance, applier::nameOf);
         log.answerWith(question -> ClusterVersion.answer(question)
                 .or(() -> spaceMaintenance.defragmenter().answer(question))
                 .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))

@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +17,8 @@ final class FlushThread implements FlushSchedule {
      */
     private static final Duration HEARTBEAT_DELAY = Duration.ofMinutes(15);
 
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("store-flush").factory());
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, Threads.platform("store-flush"));
 
     FlushThread() {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

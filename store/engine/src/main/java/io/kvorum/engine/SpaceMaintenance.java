@@ -1,9 +1,11 @@
 package io.kvorum.engine;
 
+import io.kvorum.backend.BackendException;
 import io.kvorum.engine.defrag.DatabaseFile;
 import io.kvorum.engine.defrag.DefragmentationCoordinator;
 import io.kvorum.engine.defrag.MemberDefragmenter;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.MemberId;
@@ -11,8 +13,6 @@ import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +29,21 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final Maintenance maintenance;
     private final DatabaseFile file;
     private final MemberDefragmenter defragmenter;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
 
     SpaceMaintenance(ReplicatedLog log, Maintenance maintenance, DatabaseFile file, LongSupplier nanoTime) {
         this.log = log;
         this.maintenance = maintenance;
         this.file = file;
         this.defragmenter = new MemberDefragmenter(file, nanoTime);
+        this.task = BackgroundTask.named("space-maintenance")
+                .after(INTERVAL)
+                .every(INTERVAL)
+                .backoff(Duration.ofSeconds(5), INTERVAL)
+                .expecting(
+                        StoreException.class, LogUnavailable.class, BackendException.class, UncheckedIOException.class)
+                .uninterruptible()
+                .build(this::check);
     }
 
     public MemberDefragmenter defragmenter() {
@@ -47,25 +55,12 @@ public final class SpaceMaintenance implements AutoCloseable {
         if (isDefragmenting) {
             defragmenter.enable();
         }
-        Thread.ofVirtual().name("space-maintenance").start(() -> {
-            try {
-                while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                    check();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        task.start();
     }
 
     void check() {
-        try {
-            disarmAlarms();
-            new DefragmentationCoordinator(log.self(), this::ask, file::appliedIndex)
-                    .run(log.leadership(), log.members());
-        } catch (StoreException | LogUnavailable | UncheckedIOException e) {
-            LOG.atDebug().setCause(e).log("space maintenance failed, retrying later");
-        }
+        disarmAlarms();
+        new DefragmentationCoordinator(log.self(), this::ask, file::appliedIndex).run(log.leadership(), log.members());
     }
 
     private Bytes ask(MemberId member, Bytes query) {
@@ -103,7 +98,7 @@ public final class SpaceMaintenance implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
         defragmenter.close();
     }
 }

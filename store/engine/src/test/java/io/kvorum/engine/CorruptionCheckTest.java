@@ -86,7 +86,7 @@ class CorruptionCheckTest {
     }
 
     private static List<MemberId> check(TestStore script, Answers others) {
-        try (CorruptionCheck check = new CorruptionCheck(others, script.store().upkeep())) {
+        try (CorruptionCheck check = new CorruptionCheck(others, script.store().upkeep(), String::valueOf)) {
             return check.check();
         }
     }

@@ -15,15 +15,14 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.MethodDescriptor;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,17 +45,12 @@ final class Election implements AutoCloseable {
     private final EtcdClient calls;
     private final ConnectionState contact;
     private final ExternalEtcdConfig config;
-    private final Thread thread;
+    private final BackgroundTask task;
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    /** Guarded by the lock. */
-    private final List<Listening> listeners = new ArrayList<>();
+    private final List<Listening> listeners = new CopyOnWriteArrayList<>();
 
-    private boolean isClosed;
-
-    /** Zero if there is no lease. This and the following fields are used only by the election thread. */
-    private long lease;
+    /** Zero if there is no lease. This and the following fields are written only by the task. */
+    private volatile long lease;
 
     private long renewedAt;
     private @Nullable Fence fence;
@@ -65,7 +59,13 @@ final class Election implements AutoCloseable {
         this.calls = calls;
         this.contact = contact;
         this.config = config;
-        this.thread = Thread.ofVirtual().name("outside-etcd-election").unstarted(this::run);
+        this.task = BackgroundTask.named("etcd-election")
+                .after(EVERY)
+                .every(EVERY)
+                .backoff(EVERY, EVERY)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(this::step);
     }
 
     /** A listener and the state that it was last notified of. */
@@ -93,48 +93,23 @@ final class Election implements AutoCloseable {
     }
 
     void start() {
-        thread.start();
+        task.start();
     }
 
     void listen(Store.LeadershipListener listener) {
-        lock.lock();
-        try {
-            listeners.add(new Listening(listener));
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        listeners.add(new Listening(listener));
+        task.wake();
     }
 
-    private void run() {
+    private void step() {
         try {
-            while (pause()) {
-                try {
-                    look();
-                } catch (StoreException.Stopped e) {
-                    log.atDebug().setCause(e).log("leader election stopped");
-                } catch (StoreException e) {
-                    contact.lost(String.valueOf(e.getMessage()));
-                    stepDownIfExpired();
-                }
+            look();
+        } catch (RuntimeException e) {
+            if (e instanceof StoreException && !(e instanceof StoreException.Stopped)) {
+                contact.lost(String.valueOf(e.getMessage()));
             }
-        } catch (InterruptedException e) {
-            // The thread is interrupted on close.
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Waits until the next check is due or a listener is added. Returns false if the election is closed. */
-    private boolean pause() throws InterruptedException {
-        long left = EVERY.toNanos();
-        lock.lock();
-        try {
-            while (!isClosed && left > 0 && listeners.stream().allMatch(each -> each.isTold)) {
-                left = changed.awaitNanos(left);
-            }
-            return !isClosed;
-        } finally {
-            lock.unlock();
+            stepDownIfExpired();
+            throw e;
         }
     }
 
@@ -142,7 +117,7 @@ final class Election implements AutoCloseable {
         RangeRequest range = RangeRequest.newBuilder().setKey(KEY).build();
         List<KeyValue> found =
                 calls.readAtMajority(range, Revision.ZERO, STEP_LIMIT).getKvsList();
-        if (found.isEmpty() && isCandidate()) {
+        if (found.isEmpty() && !listeners.isEmpty()) {
             found = campaign();
         }
         boolean isOurs = lease != 0 && !found.isEmpty() && found.getFirst().getLease() == lease;
@@ -150,15 +125,6 @@ final class Election implements AutoCloseable {
             isOurs = renew();
         }
         lead(isOurs ? new Fence(found.getFirst().getCreateRevision()) : null);
-    }
-
-    private boolean isCandidate() {
-        lock.lock();
-        try {
-            return !listeners.isEmpty();
-        } finally {
-            lock.unlock();
-        }
     }
 
     /** Creates the key, or returns the one that another server created first. */
@@ -228,14 +194,7 @@ final class Election implements AutoCloseable {
                     .log(now == null ? "lost leadership" : "acquired leadership");
         }
         fence = now;
-        List<Listening> all;
-        lock.lock();
-        try {
-            all = List.copyOf(listeners);
-        } finally {
-            lock.unlock();
-        }
-        all.forEach(each -> each.tell(now));
+        listeners.forEach(each -> each.tell(now));
     }
 
     /** Steps down if this server could not renew its lease in time, before another server can be elected. */
@@ -252,18 +211,7 @@ final class Election implements AutoCloseable {
     /** Stops the election. Must be called before the connections close, so that another server can become the leader immediately. */
     @Override
     public void close() {
-        lock.lock();
-        try {
-            isClosed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
-        try {
-            thread.join(STEP_LIMIT.multipliedBy(4));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
         if (lease != 0) {
             try {
                 calls.ask(write(

@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.task.Threads;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,12 +14,12 @@ import java.util.function.Supplier;
 /** Runs a database call on a separate thread, so that the caller can continue if it hangs. Single-use. */
 final class BackgroundCall<T> {
     /** The interval at which a caller checks for an outage once its {@code timeout} has passed. */
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration OUTAGE_CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final CompletableFuture<T> answer = new CompletableFuture<>();
 
     BackgroundCall(Supplier<T> question) {
-        Thread.ofVirtual().name("sql-question").start(() -> {
+        Threads.start("sql-question", () -> {
             try {
                 answer.complete(question.get());
             } catch (RuntimeException e) {
@@ -38,7 +39,7 @@ final class BackgroundCall<T> {
             try {
                 return answer.get(next.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                next = LOOK;
+                next = OUTAGE_CHECK_INTERVAL;
                 awaySince.get().ifPresent(since -> {
                     throw new StoreException.NoQuorum(since, "the database has been unreachable since " + since);
                 });

@@ -1,27 +1,26 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.sql.dialect.Dialect;
 import io.kvorum.sql.table.SeenChange;
 import io.kvorum.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Waits for the writes of other servers to a shared database and makes the feed read them. Runs on a dedicated thread. */
 final class ChangeTail implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ChangeTail.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Dialect dialect;
     private final ChangeFeed feed;
     private final Writer writer;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = Thread.ofPlatform().name("sql-changes").unstarted(this::run);
+    private final BackgroundTask task = BackgroundTask.named("sql-changes")
+            .backoff(TIMEOUT, TIMEOUT)
+            .expecting(SQLException.class, StoreException.class)
+            .onPlatformThread()
+            .build(this::follow);
 
     /** The change that the table must still contain after an outage; null if no check is pending. Used only by this thread. */
     private @Nullable SeenChange doubted;
@@ -33,36 +32,23 @@ final class ChangeTail implements AutoCloseable {
     }
 
     void start() {
-        thread.start();
-    }
-
-    private void run() {
-        try {
-            while (closed.getCount() > 0) {
-                follow();
-                closed.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.start();
     }
 
     /** Follows the changes until the connection is lost. */
-    private void follow() throws InterruptedException {
+    private void follow() throws SQLException, InterruptedException {
         try (Connection connection = dialect.connect()) {
-            while (closed.getCount() > 0) {
+            while (!task.isClosed()) {
                 confirmHistory();
                 feed.lookForNews();
                 if (feed.sawLess()) {
                     doubt();
                 }
+                task.progressed();
                 dialect.awaitChanges(connection, TIMEOUT);
             }
-        } catch (SQLException | StoreException e) {
+        } finally {
             doubt();
-            LOG.atDebug()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to read the changes of other servers, retrying");
         }
     }
 
@@ -86,7 +72,6 @@ final class ChangeTail implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 }

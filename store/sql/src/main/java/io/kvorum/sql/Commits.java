@@ -1,11 +1,11 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -24,12 +24,13 @@ final class Commits implements AutoCloseable {
     private final ChangeFeed feed;
     private final Queue<Commit> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger clients = new AtomicInteger();
-    private final Semaphore handedOver = new Semaphore(0);
     /** Held during a sync, so that watchers and clients are notified in transaction order. */
     private final ReentrantLock syncing = new ReentrantLock();
 
-    private final Thread thread = Thread.ofPlatform().name("sql-sync").unstarted(this::run);
-    private volatile boolean isClosed;
+    private final BackgroundTask task = BackgroundTask.named("sql-sync")
+            .onPlatformThread()
+            .uninterruptible()
+            .build(this::settle);
 
     Commits(Database database, ChangeFeed feed) {
         this.database = database;
@@ -48,7 +49,7 @@ final class Commits implements AutoCloseable {
     }
 
     void start() {
-        thread.start();
+        task.start();
     }
 
     /** The number of clients that wait for the disk. */
@@ -61,15 +62,8 @@ final class Commits implements AutoCloseable {
         clients.addAndGet(commit.group().size());
         waiting.add(commit);
         if (isBusy && waiting.size() <= MOST) {
-            handedOver.release();
+            task.wake();
         } else {
-            settle();
-        }
-    }
-
-    private void run() {
-        while (!isClosed) {
-            handedOver.acquireUninterruptibly();
             settle();
         }
     }
@@ -89,6 +83,9 @@ final class Commits implements AutoCloseable {
                 commits.forEach(this::tell);
             } catch (StoreException e) {
                 commits.forEach(commit -> fail(commit, e));
+            } catch (RuntimeException e) {
+                commits.forEach(commit -> fail(commit, new StoreException.OutcomeUnknown(String.valueOf(e))));
+                throw e;
             }
         } finally {
             syncing.unlock();
@@ -114,8 +111,7 @@ final class Commits implements AutoCloseable {
     /** Syncs the pending transactions. No transaction may be added afterwards. */
     @Override
     public void close() {
-        isClosed = true;
+        task.cancel();
         settle();
-        handedOver.release();
     }
 }

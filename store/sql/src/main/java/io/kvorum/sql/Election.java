@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.sql.table.MetadataTables.Fact;
 import io.kvorum.store.Fence;
 import io.kvorum.store.LeadershipListeners;
@@ -7,8 +8,6 @@ import io.kvorum.store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +32,14 @@ final class Election implements AutoCloseable {
     private final LeadershipListeners listeners;
     private final LongSupplier nanoTime;
     private final boolean isShared;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread = Thread.ofPlatform().name("sql-election").unstarted(this::run);
+    private final BackgroundTask task = BackgroundTask.named("sql-election")
+            .after(EVERY)
+            .every(EVERY)
+            .backoff(EVERY, EVERY)
+            .expecting(StoreException.class)
+            .onPlatformThread()
+            .uninterruptible()
+            .build(this::step);
     private Sign last = new Sign(0, VACANT);
     private long lastAt;
     /** The last term in which this server was the leader; zero if there was none. */
@@ -63,18 +68,12 @@ final class Election implements AutoCloseable {
 
     /** Runs the first election step and starts the thread. */
     void start() {
-        step();
-        thread.start();
-    }
-
-    private void run() {
         try {
-            while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                step();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            step();
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the first election step failed, retrying");
         }
+        task.start();
     }
 
     /** Writes a heartbeat, or checks the leader's. */
@@ -96,15 +95,13 @@ final class Election implements AutoCloseable {
             if (!Objects.equals(now, fence)) {
                 lead(now);
             }
-        } catch (StoreException e) {
-            LOG.atDebug()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to read or renew the leader lease in the database");
+        } catch (RuntimeException e) {
             // steps down now if the timeout would expire before the next step
             if (fence != null
                     && nanoTime.getAsLong() - lastAt > TIMEOUT.minus(EVERY).toNanos()) {
                 lead(null);
             }
+            throw e;
         }
     }
 
@@ -141,12 +138,7 @@ final class Election implements AutoCloseable {
     /** Releases leadership, so that another server can take over immediately. */
     @Override
     public void close() {
-        closing.countDown();
-        try {
-            thread.join(TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
         Fence mine = fence;
         if (mine != null && isShared) {
             lead(null);

@@ -1,11 +1,10 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.sql.table.MetadataTables.Fact;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +25,7 @@ final class TableMaintenance implements AutoCloseable {
     private final AlarmReset alarmReset;
     private final Writer writer;
     private final Election election;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
     /** This and the following fields are used only by the maintenance thread. */
     private @Nullable Fence known;
 
@@ -41,40 +40,27 @@ final class TableMaintenance implements AutoCloseable {
         this.sweep = sweep;
         this.writer = writer;
         this.election = election;
+        this.task = BackgroundTask.named("sql-maintenance")
+                .after(PAUSE)
+                .every(() -> isTidy ? PAUSE : CompactionSweep.PAUSE)
+                .backoff(PAUSE, PAUSE)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(this::tick);
     }
 
     void start() {
-        Thread.ofVirtual().name("sql-upkeep").start(this::run);
+        task.start();
     }
 
-    private void run() {
-        try {
-            while (!closed.await((isTidy ? PAUSE : CompactionSweep.PAUSE).toMillis(), TimeUnit.MILLISECONDS)) {
-                Fence fence = election.fence();
-                isTidy = fence == null || tick(fence);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void tick() {
+        Fence fence = election.fence();
+        if (fence != null && System.nanoTime() - expiredAt >= PAUSE.toNanos()) {
+            expiredAt = System.nanoTime();
+            expire(fence);
+            alarmReset.check();
         }
-    }
-
-    /**
-     * A failed step is retried a second later.
-     *
-     * @return whether there is no work left for now
-     */
-    private boolean tick(Fence fence) {
-        try {
-            if (System.nanoTime() - expiredAt >= PAUSE.toNanos()) {
-                expiredAt = System.nanoTime();
-                expire(fence);
-                alarmReset.check();
-            }
-            return tidy(fence);
-        } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("database maintenance failed, retrying later");
-            return true;
-        }
+        isTidy = fence == null || tidy(fence);
     }
 
     private void expire(Fence fence) {
@@ -83,7 +69,7 @@ final class TableMaintenance implements AutoCloseable {
             known = fence;
         }
         while (writer.write(turn -> turn.expire(fence, KEYS_A_STEP)) == KEYS_A_STEP) {
-            LOG.atDebug().log("more keys are due to expire");
+            task.progressed();
         }
     }
 
@@ -112,6 +98,6 @@ final class TableMaintenance implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
     }
 }

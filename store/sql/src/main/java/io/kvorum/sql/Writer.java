@@ -1,6 +1,7 @@
 package io.kvorum.sql;
 
 import io.kvorum.model.Key;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.sql.dialect.Dialect;
 import io.kvorum.sql.table.KineTable;
 import io.kvorum.sql.table.SeenChange;
@@ -17,6 +18,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +42,15 @@ final class Writer implements AutoCloseable {
     private final Duration deadline;
     private final Quota quota;
     private final BlockingQueue<PendingWrite<?>> queue;
-    private final Thread thread = Thread.ofPlatform().name("sql-writer").unstarted(this::run);
-    private volatile boolean isClosed;
-    /** Null while there is no connection. This and the following fields are used only by the writing thread. */
+    private final BackgroundTask task = BackgroundTask.named("sql-writer")
+            .backoff(Duration.ofMillis(1), Duration.ofMillis(100))
+            .deadline(Duration.ofMinutes(15))
+            .onPlatformThread()
+            .uninterruptible()
+            .build(this::writeQueued);
+    /** Held while the connection is in use, so that {@link #close} never closes it during a transaction. */
+    private final ReentrantLock writing = new ReentrantLock();
+    /** Null while there is no connection. This and the following fields are guarded by {@link #writing}. */
     private @Nullable KineTable table;
 
     private long newest;
@@ -73,7 +81,7 @@ final class Writer implements AutoCloseable {
 
     void start() {
         commits.start();
-        thread.start();
+        task.start();
     }
 
     /** Runs the write and blocks until it is durable. */
@@ -84,15 +92,16 @@ final class Writer implements AutoCloseable {
     /** @param timeout the time after which the write is abandoned, unless it has started */
     <T> T write(BatchTransaction.Work<T> work, Duration timeout) {
         PendingWrite<T> waiting = new PendingWrite<>(work);
-        if (isClosed) {
+        if (task.isClosed()) {
             throw closed();
         }
         if (!queue.offer(waiting)) {
             throw new StoreException.Busy();
         }
-        if (isClosed && queue.remove(waiting)) {
+        if (task.isClosed() && queue.remove(waiting)) {
             throw closed();
         }
+        task.wake();
         try {
             return waiting.await(timeout);
         } catch (TimeoutException e) {
@@ -107,27 +116,35 @@ final class Writer implements AutoCloseable {
         return new StoreException.Stopped("it is closed");
     }
 
-    private void run() {
-        List<PendingWrite<?>> group = new ArrayList<>();
-        while (!isClosed) {
-            try {
-                gather(group);
-                long began = System.nanoTime();
-                writeTogether(group);
-                lastTookNanos = System.nanoTime() - began;
-                lastSize = group.size();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            } catch (RuntimeException | Error e) {
-                LOG.atError().setCause(e).log("a write failed unexpectedly");
-                rollBack(true);
-                isUnsure = true;
-                tellAll(group, new StoreException.OutcomeUnknown(String.valueOf(e)));
+    private void writeQueued() throws InterruptedException {
+        writing.lock();
+        try {
+            while (!task.isClosed() && !queue.isEmpty()) {
+                writeGroup();
+                task.progressed();
             }
-            group.clear();
+        } finally {
+            if (task.isClosed()) {
+                end(); // close() may have stopped waiting for the lock
+            }
+            writing.unlock();
         }
-        end();
+    }
+
+    private void writeGroup() throws InterruptedException {
+        List<PendingWrite<?>> group = new ArrayList<>();
+        try {
+            gather(group);
+            long began = System.nanoTime();
+            writeTogether(group);
+            lastTookNanos = System.nanoTime() - began;
+            lastSize = group.size();
+        } catch (InterruptedException | RuntimeException | Error e) {
+            isUnsure = true;
+            tellAll(group, new StoreException.OutcomeUnknown(String.valueOf(e)));
+            rollBack(true);
+            throw e;
+        }
     }
 
     private void end() {
@@ -147,7 +164,9 @@ final class Writer implements AutoCloseable {
      * only the fastest client.
      */
     private void gather(List<PendingWrite<?>> group) throws InterruptedException {
-        group.add(queue.take());
+        if (queue.drainTo(group, 1) == 0) {
+            return; // the only write has timed out
+        }
         int most = share(1 + queue.size() + commits.clients());
         queue.drainTo(group, most - 1);
         long deadline = System.nanoTime() + lastTookNanos / TIMEOUT;
@@ -305,11 +324,15 @@ final class Writer implements AutoCloseable {
     /** Syncs the last commit and rejects the writes that are still queued. */
     @Override
     public void close() {
-        isClosed = true;
-        // wakes the writer thread; if the queue is full, the thread wakes anyway
-        queue.offer(new PendingWrite<>(BatchTransaction::newest));
+        task.cancel();
         try {
-            thread.join(deadline);
+            if (writing.tryLock(deadline.toNanos(), TimeUnit.NANOSECONDS)) {
+                try {
+                    end();
+                } finally {
+                    writing.unlock();
+                }
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

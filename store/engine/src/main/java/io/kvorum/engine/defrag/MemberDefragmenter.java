@@ -3,6 +3,7 @@ package io.kvorum.engine.defrag;
 import io.kvorum.engine.entry.ByteReader;
 import io.kvorum.engine.entry.ByteWriter;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.task.Threads;
 import io.kvorum.store.StoreException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -120,7 +121,7 @@ public final class MemberDefragmenter implements AutoCloseable {
         }
         if (isStart) {
             // The copy is one long native call, which would occupy the carrier of a virtual thread.
-            worker = Thread.ofPlatform().name("defragment").daemon().start(this::defragment);
+            worker = Threads.startPlatform("defragment", this::defragment);
         }
         return State.FRAGMENTED;
     }

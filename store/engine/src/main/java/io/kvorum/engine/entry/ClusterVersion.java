@@ -1,6 +1,7 @@
 package io.kvorum.engine.entry;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.ReplicatedLog;
@@ -9,8 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,7 +43,7 @@ public final class ClusterVersion implements AutoCloseable {
     private final Supplier<List<OptionalLong>> others;
     private final LongSupplier recorded;
     private final LongConsumer raise;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
     /**
      * The lowest version that a member reported. Members of versions 1 and 2 ignore the version recorded in the log, so they may still
      * run after that version was raised.
@@ -59,6 +58,12 @@ public final class ClusterVersion implements AutoCloseable {
         this.others = others;
         this.recorded = recorded;
         this.raise = raise;
+        this.task = BackgroundTask.named("cluster-version")
+                .after(INTERVAL)
+                .every(INTERVAL)
+                .backoff(INTERVAL, INTERVAL)
+                .expecting(StoreException.class, LogUnavailable.class)
+                .build(this::update);
     }
 
     public static List<OptionalLong> ofOtherMembers(ReplicatedLog log) {
@@ -101,29 +106,18 @@ public final class ClusterVersion implements AutoCloseable {
 
     /** Queries the members every few seconds, until the cluster has this release's version. */
     public void start() {
-        Thread.ofVirtual().name("cluster-version").start(() -> {
-            try {
-                while (current() < SUPPORTED && !closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                    update();
-                }
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        task.start();
     }
 
     void update() {
-        try {
-            List<OptionalLong> versions = others.get();
-            if (recorded.getAsLong() < SUPPORTED && areAllAtLeast(SUPPORTED, versions)) {
-                raise.accept(SUPPORTED);
-            }
-            reported = versions.stream().flatMapToLong(OptionalLong::stream).reduce(SUPPORTED, Math::min);
-            if (current() == SUPPORTED) {
-                LOG.atInfo().addKeyValue("version", SUPPORTED).log("the cluster version matches this release");
-            }
-        } catch (StoreException | LogUnavailable e) {
-            LOG.atDebug().setCause(e).log("failed to update the cluster version");
+        List<OptionalLong> versions = others.get();
+        if (recorded.getAsLong() < SUPPORTED && areAllAtLeast(SUPPORTED, versions)) {
+            raise.accept(SUPPORTED);
+        }
+        reported = versions.stream().flatMapToLong(OptionalLong::stream).reduce(SUPPORTED, Math::min);
+        if (current() == SUPPORTED) {
+            LOG.atInfo().addKeyValue("version", SUPPORTED).log("the cluster version matches this release");
+            task.cancel();
         }
     }
 
@@ -148,6 +142,6 @@ public final class ClusterVersion implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
     }
 }

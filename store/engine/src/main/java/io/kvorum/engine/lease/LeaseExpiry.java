@@ -1,5 +1,7 @@
 package io.kvorum.engine.lease;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.store.Fence;
@@ -51,8 +53,7 @@ public final class LeaseExpiry implements AutoCloseable {
     /** The requests that wait for the leader's checkpoint. */
     private final Map<LeaseId, CountDownLatch> asked = new ConcurrentHashMap<>();
 
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundTask task;
     private volatile @Nullable Fence fence;
 
     public LeaseExpiry(LongSupplier nanoTime, Duration electionTimeout, Parts parts) {
@@ -60,7 +61,10 @@ public final class LeaseExpiry implements AutoCloseable {
         this.afterElection =
                 electionTimeout.compareTo(LEAST_AFTER_ELECTION) > 0 ? electionTimeout : LEAST_AFTER_ELECTION;
         this.parts = parts;
-        this.thread = Thread.ofVirtual().name("lease-clock").start(this::run);
+        this.task = BackgroundTask.named("lease-expiry")
+                .every(TICK)
+                .backoff(TICK, TICK)
+                .start(this::tick);
     }
 
     /** The source of leases, and the actions to run when they are due. */
@@ -218,20 +222,11 @@ public final class LeaseExpiry implements AutoCloseable {
                 : OptionalLong.of(Math.floorDiv(one.deadline() - nanoTime.getAsLong(), 1_000_000_000L));
     }
 
-    private void run() {
-        try {
-            while (!closed.await(TICK.toMillis(), TimeUnit.MILLISECONDS)) {
-                Fence now = fence;
-                if (now != null && !running.isEmpty()) {
-                    tick(now);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void tick() throws InterruptedException {
+        Fence now = fence;
+        if (now == null || running.isEmpty()) {
+            return;
         }
-    }
-
-    private void tick(Fence now) throws InterruptedException {
         long time = nanoTime.getAsLong();
         List<Thread> acts = new ArrayList<>();
         for (Look look : looks.headSet(new Look(time, LAST), true)) {
@@ -274,7 +269,7 @@ public final class LeaseExpiry implements AutoCloseable {
      * leader.
      */
     private Thread act(LeaseId id, Runnable act) {
-        return Thread.ofVirtual().name("lease-act").start(() -> {
+        return Threads.start("lease-act", () -> {
             try {
                 act.run();
             } catch (StoreException.LeaseNotFound e) {
@@ -291,7 +286,6 @@ public final class LeaseExpiry implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 }

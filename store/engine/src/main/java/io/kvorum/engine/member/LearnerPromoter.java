@@ -1,5 +1,6 @@
 package io.kvorum.engine.member;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.MemberRecord;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -12,8 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,16 +24,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class LearnerPromoter implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LearnerPromoter.class);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration LEADER_INTERVAL = Duration.ofMillis(100);
     /** The polling interval of a follower, long enough to have no noticeable cost. */
-    private static final Duration NAP = Duration.ofSeconds(1);
+    private static final Duration FOLLOWER_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ReplicatedLog log;
     private final Supplier<List<MemberRecord>> records;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundTask task;
     /** The members that were seen waiting for promotion. */
     private final Set<MemberId> learners = new HashSet<>();
 
@@ -43,21 +41,14 @@ public final class LearnerPromoter implements AutoCloseable {
     public LearnerPromoter(ReplicatedLog log, Supplier<List<MemberRecord>> records) {
         this.log = log;
         this.records = records;
-        this.thread = Thread.ofVirtual().name("learner-promoter").start(this::run);
+        this.task = BackgroundTask.named("learner-promoter")
+                .after(FOLLOWER_INTERVAL)
+                .every(() -> isLeading ? LEADER_INTERVAL : FOLLOWER_INTERVAL)
+                .start(this::look);
     }
 
     public void leadership(@Nullable Fence fence) {
         isLeading = fence != null;
-    }
-
-    private void run() {
-        try {
-            while (!closed.await((isLeading ? LOOK : NAP).toMillis(), TimeUnit.MILLISECONDS)) {
-                look();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void look() {
@@ -92,15 +83,17 @@ public final class LearnerPromoter implements AutoCloseable {
             InetSocketAddress address = PeerUrls.address(record.peerUrls());
             log.addLearner(new Member(id, address, true), TIMEOUT);
         } else if (known.get().isLearner()
-                && log.progress(id, LOOK.multipliedBy(5)).isCaughtUp()) {
+                && log.progress(id, LEADER_INTERVAL.multipliedBy(5)).isCaughtUp()) {
             log.promote(id, TIMEOUT);
-            logger.atInfo().addKeyValue("member", id).log("promoted the learner to a voting member");
+            logger.atInfo()
+                    .addKeyValue("member", record.name().isEmpty() ? id : record.name())
+                    .addKeyValue("address", String.join(",", record.peerUrls()))
+                    .log("promoted the learner to a voting member");
         }
     }
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.engine.request;
 
 import io.kvorum.model.LazyTimer;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadBarrierBatcher {
     /** The interval at which a reader checks for a leader once its {@code timeout} has passed. */
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final ReplicatedLog log;
     private final AppliedIndex applied;
@@ -62,8 +63,12 @@ public final class ReadBarrierBatcher {
     public void await(Duration timeout, BooleanSupplier isLeaderless) {
         CompletableFuture<Outcome> mine = join();
         Optional<Outcome> outcome = outcome(mine, timeout);
-        for (long looks = 2 * deadline.toMillis() / LOOK.toMillis(); looks > 0 && outcome.isEmpty(); looks--) {
-            outcome = isLeaderless.getAsBoolean() ? Optional.of(new Outcome.NoQuorum()) : outcome(mine, LOOK);
+        for (long looks = 2 * deadline.toMillis() / LEADER_CHECK_INTERVAL.toMillis();
+                looks > 0 && outcome.isEmpty();
+                looks--) {
+            outcome = isLeaderless.getAsBoolean()
+                    ? Optional.of(new Outcome.NoQuorum())
+                    : outcome(mine, LEADER_CHECK_INTERVAL);
         }
         judge(outcome);
     }
@@ -89,7 +94,7 @@ public final class ReadBarrierBatcher {
         isEmpty = false;
         if (!isRunning) {
             isRunning = true;
-            Thread.ofVirtual().name("read-barrier").start(this::runRounds);
+            Threads.start("read-barrier", this::runRounds);
         }
         return mine;
     }
@@ -138,7 +143,7 @@ public final class ReadBarrierBatcher {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Outcome.Late();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // the next round must still run
             return new Outcome.Broken(e);
         }
     }

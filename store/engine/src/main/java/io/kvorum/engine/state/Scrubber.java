@@ -2,11 +2,10 @@ package io.kvorum.engine.state;
 
 import io.kvorum.backend.BackendException;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.storage.Table;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,10 +18,16 @@ public final class Scrubber implements AutoCloseable {
     private static final long BYTES_A_PIECE = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final List<Table> TABLES = List.of(Table.values());
+
     private final CurrentReplica currentReplica;
-    private final Pauses pauses;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundTask task;
+
+    /** The position of the next chunk. Used only by the task. */
+    private int table;
+
+    private Bytes from = Bytes.EMPTY;
+    private boolean isPassComplete;
 
     /**
      * The pauses of the scrubber.
@@ -36,49 +41,29 @@ public final class Scrubber implements AutoCloseable {
 
     public Scrubber(CurrentReplica currentReplica, Pauses pauses) {
         this.currentReplica = currentReplica;
-        this.pauses = pauses;
-        this.thread = Thread.ofVirtual().name("store-scrubber").start(this::run);
+        this.task = BackgroundTask.named("store-scrubber")
+                .after(pauses.between())
+                .every(() -> isPassComplete ? pauses.between() : pauses.after())
+                .backoff(pauses.after(), Duration.ofMinutes(1))
+                .expecting(BackendException.class)
+                .build(this::scrubChunk);
+        task.start();
     }
 
-    private void run() {
+    private void scrubChunk() {
         try {
-            while (!closed.await(pauses.between().toMillis(), TimeUnit.MILLISECONDS)) {
-                pass();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            Bytes next = currentReplica.get().scrub(TABLES.get(table), from, BYTES_A_PIECE, TIMEOUT);
+            from = next == null ? Bytes.EMPTY : next;
+            table = next == null ? (table + 1) % TABLES.size() : table;
+            isPassComplete = next == null && table == 0;
         } catch (BackendException.Corrupt e) {
-            log.atDebug()
-                    .setCause(e)
-                    .log("the database scrub found corruption; the datastore is stopping"); // no need to continue
-        }
-    }
-
-    private void pass() throws InterruptedException {
-        long begun = System.nanoTime();
-        for (Table table : Table.values()) {
-            Bytes next = Bytes.EMPTY;
-            while (next != null && closed.getCount() > 0) {
-                next = piece(table, next);
-                closed.await(pauses.after().toMillis(), TimeUnit.MILLISECONDS);
-            }
-        }
-        log.atDebug()
-                .addKeyValue("took", Duration.ofNanos(System.nanoTime() - begun))
-                .log("the database scrub found no corruption");
-    }
-
-    private @Nullable Bytes piece(Table table, Bytes from) {
-        try {
-            return currentReplica.get().scrub(table, from, BYTES_A_PIECE, TIMEOUT);
-        } catch (BackendException.Closed | BackendException.TooManyViews e) {
-            return from; // the replica was replaced or is busy: retry
+            log.atDebug().setCause(e).log("the database scrub found corruption; the datastore is stopping");
+            task.cancel();
         }
     }
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 }

@@ -1,11 +1,10 @@
 package io.kvorum.snapshot.schedule;
 
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +19,16 @@ public final class SnapshotSchedule implements AutoCloseable {
     /** Limits the sleep, so that a clock change does not make the thread miss a scheduled time. */
     private static final Duration LONGEST_SLEEP = Duration.ofSeconds(20);
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-
     private final CronTimes times;
     private final InstantSource clock;
     private final Supplier<Optional<Instant>> latestTaken;
     private final Runnable take;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundTask task;
+
+    /** Scheduled times up to this one need no snapshot. This and the following field are used only by the task. */
+    private Instant handled;
+
+    private boolean isFirstRun = true;
 
     /**
      * Starts immediately.
@@ -41,29 +42,27 @@ public final class SnapshotSchedule implements AutoCloseable {
         this.clock = clock;
         this.latestTaken = latestTaken;
         this.take = take;
-        this.thread = Thread.ofVirtual().name("snapshot-schedule").start(this::run);
+        this.handled = clock.instant();
+        // An upload over a slow link can take hours.
+        this.task = BackgroundTask.named("snapshot-schedule")
+                .every(this::sleep)
+                .deadline(Duration.ofHours(12))
+                .uninterruptible()
+                .start(this::takeIfDue);
     }
 
-    private void run() {
-        try {
-            Instant handled = clock.instant();
-            if (wasMissed(handled)) {
-                LOG.atInfo().log("a scheduled snapshot was missed while this server was down; taking it now");
-                takeOne();
-            }
-            while (!closing.await(sleep(handled).toMillis(), TimeUnit.MILLISECONDS)) {
-                Instant now = clock.instant();
-                Optional<Instant> due = times.last(now);
-                if (due.isPresent() && due.get().isAfter(handled)) {
-                    takeOne();
-                    handled = now;
-                } else if (now.isBefore(handled)) {
-                    handled = now;
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void takeIfDue() {
+        Instant now = clock.instant();
+        if (isFirstRun && wasMissed(handled)) {
+            LOG.atInfo().log("a scheduled snapshot was missed while this server was down; taking it now");
+            takeOne();
+        } else if (times.last(now).filter(handled::isBefore).isPresent()) {
+            takeOne();
+            handled = now;
+        } else if (now.isBefore(handled)) {
+            handled = now;
         }
+        isFirstRun = false;
     }
 
     /** Returns true if a scheduled time was missed. A schedule that has no snapshot yet waits for its first scheduled time. */
@@ -80,7 +79,7 @@ public final class SnapshotSchedule implements AutoCloseable {
         }
     }
 
-    private Duration sleep(Instant handled) {
+    private Duration sleep() {
         Instant now = clock.instant();
         Duration wait = times.next(handled)
                 .map(next -> Duration.between(now, next))
@@ -99,13 +98,6 @@ public final class SnapshotSchedule implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
-        try {
-            if (!thread.join(STOP_TIMEOUT)) {
-                LOG.atWarn().log("a scheduled snapshot is still in progress at shutdown; the next start cleans it up");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
     }
 }

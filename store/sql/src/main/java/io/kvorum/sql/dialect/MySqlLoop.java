@@ -1,5 +1,6 @@
 package io.kvorum.sql.dialect;
 
+import io.kvorum.model.task.Threads;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -18,8 +19,8 @@ import reactor.netty.resources.LoopResources;
 
 /** One event loop thread for all MySQL connections, over TCP and Unix sockets, without native libraries. */
 final class MySqlLoop implements LoopResources {
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, Thread.ofPlatform().daemon().name("mysql-", 0).factory(), NioIoHandler.newFactory());
+    private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, Threads.platform("mysql"), NioIoHandler.newFactory());
 
     @Override
     public EventLoopGroup onServer(boolean isNative) {

@@ -1,12 +1,14 @@
 package io.kvorum.sql.dialect;
 
+import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,15 +30,24 @@ final class SqliteCheckpoints implements AutoCloseable {
     private final Opening opening;
     private final Syncing file;
     private final int dueBytes;
-    private final Semaphore looks = new Semaphore(0);
-    private volatile boolean isClosed;
+    private final BackgroundTask task = BackgroundTask.named("sqlite-checkpoint")
+            .backoff(Duration.ofMillis(200), Duration.ofSeconds(30))
+            .deadline(Duration.ofMinutes(15))
+            .expecting(SQLException.class)
+            .onPlatformThread()
+            .uninterruptible()
+            .build(this::checkpointIfDue);
+    /** Guards {@link #ownConnection}. */
+    private final ReentrantLock checkpointing = new ReentrantLock();
+
+    private @Nullable Connection ownConnection;
     /** True if only a few pages remain to be checkpointed. */
     private volatile boolean isNearlyDone;
     /** This and the following fields are used only by the writing thread. */
     private int commits;
 
     private boolean isLimitLow;
-    private @Nullable Thread thread;
+    private boolean isStarted;
 
     /**
      * @param opening opens a dedicated connection
@@ -87,40 +98,48 @@ final class SqliteCheckpoints implements AutoCloseable {
         }
         commits++;
         if (commits % COMMITS_A_LOOK == 0) {
-            if (thread == null) {
-                thread = Thread.ofPlatform().name("sql-checkpoint").start(this::run);
+            if (isStarted) {
+                task.wake();
+            } else {
+                isStarted = true;
+                task.start();
             }
-            looks.release();
         }
     }
 
-    private void run() {
-        while (!isClosed && awaitLook()) {
-            try (Connection connection = opening.connect();
-                    Statement statement = connection.createStatement()) {
-                do {
+    private void checkpointIfDue() throws SQLException {
+        checkpointing.lock();
+        try {
+            if (!task.isClosed()) {
+                ownConnection = ownConnection == null ? opening.connect() : ownConnection;
+                try (Statement statement = ownConnection.createStatement()) {
                     isNearlyDone = look(statement);
-                } while (awaitLook());
-            } catch (SQLException e) {
-                LOG.atDebug()
-                        .addKeyValue("reason", e.getMessage())
-                        .log("failed to checkpoint the SQLite write-ahead log");
-            } catch (IOException e) {
-                // only the log still has the lost data, so it must not be reset before the next start reads it
-                isNearlyDone = false;
-                LOG.atDebug()
-                        .addKeyValue("reason", e.getMessage())
-                        .log("keeping the SQLite write-ahead log for the next start");
-                return;
+                }
             }
+        } catch (SQLException e) {
+            disconnect();
+            throw e;
+        } catch (IOException e) {
+            // only the log still has the lost data, so it must not be reset before the next start reads it
+            isNearlyDone = false;
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("keeping the SQLite write-ahead log for the next start");
+            task.cancel();
+        } finally {
+            if (task.isClosed()) {
+                disconnect();
+            }
+            checkpointing.unlock();
         }
     }
 
-    /** @return false if there will be no further check */
-    private boolean awaitLook() {
-        looks.acquireUninterruptibly();
-        looks.drainPermits();
-        return !isClosed;
+    private void disconnect() {
+        try (Connection _ = ownConnection) {
+            ownConnection = null;
+        } catch (SQLException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to close the checkpoint connection");
+        }
     }
 
     /** @return true if the log reached the checkpoint size and is now almost fully checkpointed */
@@ -159,15 +178,17 @@ final class SqliteCheckpoints implements AutoCloseable {
     /** Stops the checkpoint thread. Call after the last transaction. */
     @Override
     public void close() {
-        isClosed = true;
-        looks.release();
-        Thread running = thread;
-        if (running != null) {
-            try {
-                running.join(CLOSING);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+        task.cancel();
+        try {
+            if (checkpointing.tryLock(CLOSING.toNanos(), TimeUnit.NANOSECONDS)) {
+                try {
+                    disconnect();
+                } finally {
+                    checkpointing.unlock();
+                }
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }
