@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.model.task.Threads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
@@ -62,7 +63,7 @@ final class CoalescingTls extends SslConnectionFactory {
     private record Deferred(Callback callback) implements Callback, Runnable {
         @Override
         public void succeeded() {
-            Thread.startVirtualThread(this);
+            Threads.start("tls-flush", this);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
@@ -25,8 +26,7 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private final HttpConfig config;
     private final InFlightRequests running;
     private final Semaphore largeBuffers = new Semaphore(LARGE_BUFFERS);
-    private final ThreadFactory threads =
-            Thread.ofVirtual().name("http-request").factory();
+    private final ThreadFactory threads = Threads.virtual("http-request");
 
     EndpointHandler(Endpoint endpoint, HttpConfig config, InFlightRequests running) {
         this.endpoint = endpoint;

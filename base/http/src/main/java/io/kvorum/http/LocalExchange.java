@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,7 +33,7 @@ final class LocalExchange implements Exchange {
     private final Headers responseHeaders = new Headers();
     private final CompletableFuture<LocalCall.Response> answer = new CompletableFuture<>();
     private final BoundedPipe pipe = new BoundedPipe(RING_BYTES, STALL_LIMIT, this::cancel);
-    private final Thread handler = Thread.ofVirtual().name("local-call").unstarted(this::run);
+    private final Thread handler = Threads.virtual("local-call").newThread(this::run);
     private volatile Endpoint endpoint = exchange -> {};
     private volatile boolean isCommitted;
 

@@ -1,6 +1,7 @@
 package io.kvorum.pki;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.task.Threads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -93,7 +94,7 @@ public final class ServerCertificates {
             return reading;
         }
         var making = new FutureTask<>(() -> makeServiceKey(file));
-        Thread.ofPlatform().daemon().name("service-key").start(making);
+        Threads.startPlatform("service-key", making);
         return making;
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.spdy;
 
+import io.kvorum.model.task.Threads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -61,8 +62,8 @@ public final class SpdyConnection implements AutoCloseable {
      */
     public static SpdyConnection over(InputStream in, OutputStream out, Closeable wire) {
         var connection = new SpdyConnection(in, out, wire);
-        Thread.ofVirtual().name("spdy-reader").start(connection::readAll);
-        Thread.ofVirtual().name("spdy-writer").start(connection::writeAll);
+        Threads.start("spdy-reader", connection::readAll);
+        Threads.start("spdy-writer", connection::writeAll);
         return connection;
     }
 

@@ -1,6 +1,7 @@
 package io.kvorum.tunnel;
 
 import io.kvorum.http.websocket.Frame;
+import io.kvorum.model.task.Threads;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -81,8 +82,8 @@ public final class Tunnel implements AutoCloseable {
 
     /** Reads and handles messages until either side closes the tunnel. */
     public void serve() {
-        Thread writer = Thread.ofVirtual().name("tunnel-writer").start(this::write);
-        Thread keeper = Thread.ofVirtual().name("tunnel-keeper").start(this::keep);
+        Thread writer = Threads.start("tunnel-writer", this::write);
+        Thread keeper = Threads.start("tunnel-keeper", this::keep);
         try {
             read(new DataInputStream(wire.in()));
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.kvorum.tunnel;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -57,7 +58,7 @@ final class TunnelConnection {
     }
 
     void start() {
-        Thread.ofVirtual().name("tunnel-in-", id).start(this::deliver);
+        Threads.start("tunnel-in", this::deliver);
     }
 
     private void deliver() {
@@ -68,7 +69,7 @@ final class TunnelConnection {
                 end.close();
                 return;
             }
-            Thread.ofVirtual().name("tunnel-out-", id).start(() -> send(end));
+            Threads.start("tunnel-out", () -> send(end));
             OutputStream out = end.getOutputStream();
             for (byte[] next = received.take(); next.length > 0; next = received.take()) {
                 out.write(next);
