@@ -16,6 +16,15 @@ public final class ApiErrors {
         return String.valueOf(failure.getMessage());
     }
 
+    /** True if the request failed whatever its object: the server is unreachable or overloaded, or has no quorum. */
+    public static boolean isUnavailable(RuntimeException failure) {
+        return failure instanceof KubernetesClientException rejection
+                && (rejection.getCode() <= 0
+                        || rejection.getCode() == 429
+                        || rejection.getCode() == 503
+                        || rejection.getCode() == 504);
+    }
+
     /** True if the server rejected a new object because its namespace is being deleted. */
     public static boolean isNamespaceTerminating(RuntimeException failure) {
         return failure instanceof KubernetesClientException rejection

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.LocalCall;
+import io.kvorum.model.task.Threads;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.security.cert.X509Certificate;
@@ -53,7 +54,7 @@ public final class Clients {
                 .withKubernetesSerialization(Json.forClients())
                 .withHttpClientFactory(new InProcessHttpClientFactory(LocalCall.to(endpoint, identity), metrics))
                 .withHttpClientBuilderConsumer(http -> http.tag(metrics))
-                .withTaskExecutor(virtualThreads("client-"))
+                .withTaskExecutor(virtualThreads("client"))
                 .build();
     }
 
@@ -71,7 +72,7 @@ public final class Clients {
                                 new TrustManager[] {material.trust()})
                         .addOrReplaceInterceptor("metrics", new MetricsInterceptor(metrics, server.getAuthority()))
                         .tag(metrics))
-                .withTaskExecutor(virtualThreads("client-"))
+                .withTaskExecutor(virtualThreads("client"))
                 .build();
     }
 
@@ -88,7 +89,7 @@ public final class Clients {
     }
 
     private static Executor virtualThreads(String name) {
-        var threads = Thread.ofVirtual().name(name, 0).factory();
+        var threads = Threads.virtual(name);
         return task -> threads.newThread(task).start();
     }
 
@@ -96,7 +97,7 @@ public final class Clients {
     private static final class VirtualThreadHttpFactory extends JdkHttpClientFactory {
         @Override
         protected HttpClient.Builder createNewHttpClientBuilder() {
-            return HttpClient.newBuilder().executor(virtualThreads("client-http-"));
+            return HttpClient.newBuilder().executor(virtualThreads("client-http"));
         }
     }
 }

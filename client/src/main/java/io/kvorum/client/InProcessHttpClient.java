@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.client.http.WebSocketResponse;
 import io.fabric8.kubernetes.client.http.WebSocketUpgradeResponse;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
+import io.kvorum.model.task.Threads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,7 +84,7 @@ final class InProcessHttpClient
     public CompletableFuture<HttpResponse<AsyncBody>> consumeBytesDirect(
             StandardHttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
         var answer = new CompletableFuture<HttpResponse<AsyncBody>>();
-        Thread.ofVirtual().name("in-process " + request.method()).start(() -> converse(request, consumer, answer));
+        Threads.start("in-process-request", () -> converse(request, consumer, answer));
         return answer;
     }
 

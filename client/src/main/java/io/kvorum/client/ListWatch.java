@@ -1,13 +1,17 @@
 package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.model.JsonSpans;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +20,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Lists a collection and then watches it on a dedicated virtual thread, and passes on the undecoded JSON of each object. A broken watch
+ * Lists a collection and then watches it in a background task, and passes on the undecoded JSON of each object. A broken watch
  * resumes at the last resourceVersion; the collection is listed again only if that version has expired.
  */
 public final class ListWatch implements AutoCloseable {
@@ -60,54 +64,63 @@ public final class ListWatch implements AutoCloseable {
         void deleted(byte[] json, int object);
     }
 
+    /** An object that the sink cannot process. The cause is stored data, so it counts as a failure of the environment. */
+    private static final class UnusableObject extends RuntimeException {
+        UnusableObject(RuntimeException cause) {
+            super("cannot process an object: " + cause, cause);
+        }
+    }
+
     private final KubernetesClient client;
     private final Source source;
     private final Sink sink;
-    private final Thread thread;
-    private volatile boolean isClosed;
+    private final BackgroundTask task;
     private volatile @Nullable InputStream open;
 
     /** The version from which the watch resumes; null while the collection has to be listed. */
     private @Nullable String resourceVersion;
+    /** The number of consecutive runs in which the collection was unavailable or the watch was brief. */
+    private int failures;
 
     public ListWatch(KubernetesClient client, Source source, Sink sink) {
         this.client = client;
         this.source = source;
         this.sink = sink;
-        this.thread = Thread.ofVirtual().name("watch " + source.path()).unstarted(this::run);
+        this.task = BackgroundTask.named("list-watch")
+                .subject(source.path())
+                .every(() -> BACKOFF.after(failures))
+                .backoff(BACKOFF.first(), BACKOFF.most())
+                .expecting(StreamedGet.Rejected.class, UnusableObject.class)
+                .build(this::run);
     }
 
     public void start() {
-        thread.start();
+        task.start();
     }
 
+    /** Does not wait for the task, so a sink may call it. */
     @Override
     public void close() {
-        isClosed = true;
-        thread.interrupt();
+        task.cancel();
         abort(open);
     }
 
-    private void run() {
-        int failures = 0;
-        while (!isClosed) {
-            long startedNanos = System.nanoTime();
-            try {
-                if (resourceVersion == null) {
-                    list();
-                    startedNanos = System.nanoTime();
-                }
-                watch();
-            } catch (IOException | RuntimeException e) { // top-level handler of the thread
-                LOG.atDebug().addKeyValue("path", source.path()).setCause(e).log("list or watch failed");
+    /** Reports only problems of this collection. An outage of the API affects all watches at once, and other components report it. */
+    private void run() throws StreamedGet.Rejected {
+        long startedNanos = System.nanoTime();
+        try {
+            if (resourceVersion == null) {
+                list();
+                startedNanos = System.nanoTime();
             }
-            failures = resourceVersion == null || System.nanoTime() - startedNanos < BRIEF.toNanos() ? failures + 1 : 0;
-            try {
-                Thread.sleep(BACKOFF.after(failures));
-            } catch (InterruptedException e) {
-                LOG.atDebug().addKeyValue("path", source.path()).log("watch backoff interrupted");
+            watch();
+        } catch (IOException | KubernetesClientException e) {
+            if (e instanceof StreamedGet.Rejected rejected && (rejected.code() == 401 || rejected.code() == 403)) {
+                throw rejected;
             }
+            LOG.atDebug().addKeyValue("path", source.path()).setCause(e).log("list or watch failed");
         }
+        failures = resourceVersion == null || System.nanoTime() - startedNanos < BRIEF.toNanos() ? failures + 1 : 0;
     }
 
     private void list() throws IOException {
@@ -115,19 +128,24 @@ public final class ListWatch implements AutoCloseable {
         String token = "";
         JsonNode metadata;
         do {
-            byte[] page = page("limit=" + PAGE + (token.isEmpty() ? "" : "&continue=" + encode(token)));
+            String query = "limit=" + PAGE + (token.isEmpty() ? "" : "&continue=" + encode(token));
+            byte[] page = task.idle(() -> page(query)); // a page has its own deadline
             int start = JsonSpans.field(page, 0, "metadata");
             if (start == JsonSpans.NONE) {
                 throw new IOException("the response is not a list");
             }
             metadata = Json.parse(new String(page, start, JsonSpans.end(page, start) - start, StandardCharsets.UTF_8));
             int item = JsonSpans.first(page, JsonSpans.field(page, 0, "items"));
-            for (; item != JsonSpans.NONE && !isClosed; item = JsonSpans.next(page, JsonSpans.end(page, item))) {
-                sink.present(page, item);
+            for (; item != JsonSpans.NONE && !task.isClosed(); item = JsonSpans.next(page, JsonSpans.end(page, item))) {
+                try {
+                    sink.present(page, item);
+                } catch (RuntimeException e) {
+                    throw new UnusableObject(e);
+                }
             }
             token = metadata.path("continue").asString("");
         } while (!token.isEmpty());
-        if (!isClosed) {
+        if (!task.isClosed()) {
             sink.listEnded();
             resourceVersion = metadata.path("resourceVersion").asString("");
         }
@@ -155,13 +173,18 @@ public final class ListWatch implements AutoCloseable {
         try (InputStream body = open(query, source.watchTypes())) {
             CompletableFuture<Boolean> timeout = abortAfter(GRACE.plusSeconds(seconds), body);
             try {
+                task.progressed();
                 LineReader lines = new LineReader(body);
                 while (resourceVersion != null) {
-                    byte[] line = lines.next();
-                    if (line == null || isClosed) {
+                    Optional<byte[]> line = task.idle(() -> Optional.ofNullable(lines.next()));
+                    if (line.isEmpty() || task.isClosed()) {
                         return;
                     }
-                    handle(line);
+                    try {
+                        handle(line.get());
+                    } catch (RuntimeException e) {
+                        throw new UnusableObject(e);
+                    }
                 }
             } finally {
                 timeout.complete(false);
@@ -194,7 +217,7 @@ public final class ListWatch implements AutoCloseable {
         InputStream body =
                 StreamedGet.open(client, source.path() + (source.path().contains("?") ? "&" : "?") + query, accept);
         open = body;
-        if (isClosed) {
+        if (task.isClosed()) {
             abort(body);
         }
         return body;
@@ -206,7 +229,7 @@ public final class ListWatch implements AutoCloseable {
                 new CompletableFuture<Boolean>().completeOnTimeout(true, deadline.toNanos(), TimeUnit.NANOSECONDS);
         var _ = timeout.thenAccept(isExpired -> {
             if (isExpired) {
-                Thread.startVirtualThread(() -> abort(body));
+                Threads.start("watch-timeout", () -> abort(body));
             }
         });
         return timeout;

@@ -24,6 +24,9 @@ public final class MetadataWatch implements AutoCloseable {
         void present(ApiResource resource, ObjectMetadata object);
 
         void gone(String uid);
+
+        /** Called after each complete list. */
+        default void listed() {}
     }
 
     private final ApiResource resource;
@@ -76,6 +79,7 @@ public final class MetadataWatch implements AutoCloseable {
             unlisted.forEach(this::gone);
             unlisted = new HashSet<>();
             listed.countDown();
+            listener.listed();
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.kvorum.client.StreamedGet;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.metrics.NodeSamples.Measured;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -154,7 +155,7 @@ public final class MetricsApi implements Endpoint {
     /** Scrapes the nodes concurrently, and omits those that time out. */
     private Map<String, Measured> measure(List<String> nodes) {
         Map<String, Measured> measured = new HashMap<>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = Executors.newThreadPerTaskExecutor(Threads.virtual("metrics-scrape"))) {
             List<Future<Measured>> answers = threads.invokeAll(
                     nodes.stream()
                             .map(this::readingsOf)

@@ -1,6 +1,7 @@
 package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Clients;
 import io.kvorum.client.RestClientMetrics;
 import io.kvorum.client.informer.Informers;
@@ -8,22 +9,23 @@ import io.kvorum.controllers.manager.ControllerManager;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.http.Endpoint;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.scheduler.Scheduler;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.store.Fence;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the controllers, the scheduler and other tasks only while this server is the datastore leader. Starts and stops them on its own
- * thread, because the datastore's leadership callback must not block.
+ * Runs the controllers, the scheduler and other tasks only while this server is the datastore leader. Starts and stops them in a
+ * background task, because the datastore's leadership callback must not block.
  */
 final class LeaderTasks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
@@ -56,23 +58,37 @@ final class LeaderTasks implements AutoCloseable {
     /** Limits the delay before the controllers start to 250 ms x 2^4 = 4 s. */
     private static final int MOST_RECENT_CHANGES = 4;
 
-    private record Change(@Nullable Fence fence, boolean isLast) {}
+    private static final Duration START_DEADLINE = Duration.ofMinutes(15);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    private record Change(long number, @Nullable Fence fence, boolean isLast) {}
 
     private final ApiAccess access;
     private final Configs configs;
     private final LeaderMetrics metrics;
     private final LeaderTask further;
     private final InstantSource clock;
-    /** Leadership changes are rare. If the queue is full, the oldest is dropped, because only the newest matters. */
-    private final BlockingQueue<Change> changes = new ArrayBlockingQueue<>(64);
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final BackgroundTask task = BackgroundTask.named("leader-tasks")
+            .every(this::untilStart)
+            .backoff(RETRY, RETRY.multipliedBy(2))
+            .deadline(START_DEADLINE)
+            .expecting(KubernetesClientException.class)
+            .onPlatformThread()
+            .uninterruptible()
+            .build(this::followLeadership);
 
-    private final Thread thread;
+    /** Only the latest change matters. Written under this object's lock. */
+    private volatile Change latest = new Change(0, null, false);
+    /** The task's thread while the components start, which blocks until the API responds. Guarded by this object's lock. */
+    private @Nullable Thread starter;
+
+    /** The change that the task has seen. This field and the following ones belong to the task. */
+    private Change current = latest;
     /** The components of the current leadership term. */
     private ShutdownStack running = new ShutdownStack();
 
-    /** True while the tasks start, which blocks until the API responds. */
-    private boolean isStarting;
-
+    private long startAtNanos;
     private boolean isLeading;
     private long lastChange = System.nanoTime() - QUIET.toNanos() - 1;
     private int recentChanges;
@@ -83,38 +99,34 @@ final class LeaderTasks implements AutoCloseable {
         this.metrics = metrics;
         this.further = further;
         this.clock = clock;
-        this.thread = Thread.ofPlatform().name("leader-tasks").start(this::run);
+        task.start();
     }
 
-    /** Queues a leadership change reported by the datastore. The fence is null if this server is not the leader. */
+    /** Records a leadership change reported by the datastore. The fence is null if this server is not the leader. */
     void leadership(@Nullable Fence fence) {
-        announce(new Change(fence, false));
+        announce(fence, false);
     }
 
-    private void enqueue(Change latest) {
-        while (!changes.offer(latest)) {
-            changes.poll();
-        }
-    }
-
-    private void run() {
-        try {
-            Change latest = changes.take();
-            while (!latest.isLast()) {
-                end();
-                @Nullable
-                Change newer = latest.fence() == null ? null : changes.poll(settling(), TimeUnit.MILLISECONDS);
-                if (latest.fence() != null && newer == null) {
-                    begin(latest, latest.fence());
-                }
-                latest = newer == null ? changes.take() : newer;
-            }
-        } catch (InterruptedException e) {
-            end(); // before the interrupt flag is restored, because components wait for their threads to exit
-            Thread.currentThread().interrupt();
-        } finally {
+    private void followLeadership() throws InterruptedException {
+        Change change = latest;
+        Fence fence = change.fence();
+        if (!change.equals(current)) {
             end();
+            current = change;
+            startAtNanos = System.nanoTime() + (fence == null ? 0 : TimeUnit.MILLISECONDS.toNanos(settling()));
         }
+        if (change.isLast()) {
+            task.cancel();
+            stopped.countDown();
+        } else if (fence != null && !untilStart().isPositive()) {
+            begin(fence);
+        }
+    }
+
+    private Duration untilStart() {
+        return current.fence() == null || isLeading
+                ? ChronoUnit.FOREVER.getDuration()
+                : Duration.ofNanos(startAtNanos - System.nanoTime());
     }
 
     /**
@@ -134,53 +146,47 @@ final class LeaderTasks implements AutoCloseable {
      * Starts the tasks for a leadership term. A newer leadership change cancels the start. A failed start is retried until leadership
      * changes.
      */
-    private void begin(Change latest, Fence fence) throws InterruptedException {
+    private void begin(Fence fence) throws InterruptedException {
         try {
-            try {
-                if (!enterStart()) {
-                    return;
-                }
+            if (enterStart()) {
                 start(fence);
-            } finally {
-                leaveStart();
+                isLeading = true;
+                LOG.atInfo().addKeyValue("term", fence.term()).log("this server leads");
             }
-            isLeading = true;
-            LOG.atInfo().addKeyValue("term", fence.term()).log("this server leads");
         } catch (InterruptedException | RuntimeException e) {
-            end();
-            if (changes.isEmpty()) {
-                LOG.atError().setCause(e).log("failed to start the controllers and the scheduler, retrying");
-                Thread.sleep(RETRY);
-                retryUnlessChanged(latest);
+            if (current.equals(latest)) {
+                throw e;
             }
-        }
-    }
-
-    private synchronized void retryUnlessChanged(Change latest) {
-        if (changes.isEmpty()) {
-            enqueue(latest);
+        } finally {
+            leaveStart();
+            if (!isLeading) {
+                end();
+            }
         }
     }
 
     private synchronized boolean enterStart() {
-        isStarting = changes.isEmpty();
-        return isStarting;
+        starter = Thread.currentThread();
+        return current.equals(latest);
     }
 
     private synchronized void leaveStart() {
-        isStarting = false;
-        var _ = Thread.interrupted(); // the leadership change that caused this exception is in the queue
+        starter = null;
+        var _ = Thread.interrupted(); // components wait for their threads to exit, which an interrupt would prevent
     }
 
     /**
-     * Queues the change and interrupts any start of the tasks that is in progress. A start lists all objects, which is wasted work if
+     * Records the change and interrupts any start of the tasks that is in progress. A start lists all objects, which is wasted work if
      * the term is over or the API server is closing.
      */
-    private synchronized void announce(Change change) {
-        enqueue(change);
-        if (isStarting) {
-            thread.interrupt();
+    private synchronized void announce(@Nullable Fence fence, boolean isLast) {
+        if (!latest.isLast()) {
+            latest = new Change(latest.number() + 1, fence, isLast);
         }
+        if (starter != null) {
+            starter.interrupt();
+        }
+        task.wake();
     }
 
     private void start(Fence fence) throws InterruptedException {
@@ -217,9 +223,9 @@ final class LeaderTasks implements AutoCloseable {
 
     @Override
     public void close() {
-        announce(new Change(null, true));
+        announce(null, true);
         try {
-            thread.join(10_000);
+            var _ = stopped.await(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -11,6 +11,7 @@ import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder.Action;
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,13 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes the events of all components of a process on a dedicated thread. Events are dropped while 10,000 are queued. */
+/** Writes the events of all components of a process in a background task. Events are dropped while 10,000 are queued. */
 final class EventWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
     /** The maximum number of queued events. On a busy server, pods are scheduled faster than one thread can write their events. */
@@ -92,14 +92,17 @@ final class EventWriter implements AutoCloseable {
     private final Map<EventKey, Written> written = newest();
     private final Map<EventKey, Similar> similar = newest();
     private final Map<Source, Saved> saved = newest();
-    private final Thread writer;
-    private volatile boolean closed;
+    private final BackgroundTask task;
 
     EventWriter(ObjectApi api, String name, String host, InstantSource clock) {
         this.api = api;
         this.host = host;
         this.clock = clock;
-        this.writer = Thread.ofVirtual().name("events-" + name).start(this::write);
+        this.task = BackgroundTask.named("event-writer")
+                .subject(name)
+                .continuously()
+                .build(this::writeNext);
+        task.start();
     }
 
     void offer(
@@ -115,24 +118,18 @@ final class EventWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        writer.interrupt();
+        task.cancel();
     }
 
-    private void write() {
-        while (!closed) {
-            try {
-                Happening next = waiting.poll(1, TimeUnit.MINUTES);
-                if (next != null && isAllowed(next)) {
-                    write(next);
-                }
-            } catch (InterruptedException e) {
-                return;
-            } catch (RuntimeException e) { // events are best-effort, so there is no retry
-                if (!closed) {
-                    LOG.atDebug().setCause(e).log("failed to write an event");
-                }
+    private void writeNext() throws InterruptedException {
+        task.progressed(); // an empty queue must not prolong an earlier failure
+        Happening next = task.idle(waiting::take);
+        try {
+            if (isAllowed(next)) {
+                write(next);
             }
+        } catch (KubernetesClientException e) { // events are best-effort, so there is no retry
+            LOG.atDebug().setCause(e).log("failed to write an event");
         }
     }
 

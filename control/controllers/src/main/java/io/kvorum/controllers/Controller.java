@@ -10,6 +10,9 @@ public interface Controller extends AutoCloseable {
 
     void start();
 
+    /** Stops the workers without waiting for them. Call {@link #close} afterwards. */
+    default void cancel() {}
+
     @Override
     void close();
 }

@@ -128,6 +128,11 @@ public abstract class KeyedController implements Controller {
     }
 
     @Override
+    public final void cancel() {
+        loop.cancel();
+    }
+
+    @Override
     public void close() {
         loop.close();
     }

@@ -1,5 +1,6 @@
 package io.kvorum.controllers;
 
+import io.kvorum.model.task.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -33,7 +34,7 @@ final class SlowStart {
 
     private static <T> void runConcurrently(List<T> batch, Consumer<T> request) {
         List<Future<?>> results = new ArrayList<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("slow-start"))) {
             batch.forEach(item -> results.add(threads.submit(() -> request.accept(item))));
         }
         for (Future<?> result : results) {

@@ -10,6 +10,7 @@ import io.kvorum.client.ApiErrors;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +58,7 @@ final class Binder implements AutoCloseable {
     private final DeviceBinding devices;
     private final Callbacks callbacks;
     private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT, true);
-    private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("bind").factory());
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("bind"));
 
     Binder(ObjectApi api, EventRecorder events, ClaimBinding claims, DeviceBinding devices, Callbacks callbacks) {
         this.api = api;

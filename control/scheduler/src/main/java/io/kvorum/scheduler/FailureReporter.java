@@ -8,6 +8,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.objects.DisruptionTarget;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.task.Threads;
 import io.kvorum.scheduler.state.PodInfo;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -58,8 +59,7 @@ final class FailureReporter implements AutoCloseable {
     private final InstantSource clock;
     private final Consumer<Pod> onFailure;
     private final LinkedHashMap<String, Report> waiting = new LinkedHashMap<>();
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("scheduling-failure").factory());
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("scheduling-failure"));
     private int writers;
 
     /** @param onFailure called on any thread for a pod whose report could not be written */

@@ -9,6 +9,8 @@ import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.PodResourceClaims;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
 import io.kvorum.scheduler.placement.NodeChooser;
 import io.kvorum.scheduler.placement.Placement;
@@ -63,16 +65,15 @@ public final class Scheduler implements AutoCloseable {
     private final Binder binder;
     private final FailureReporter failures;
     /** At most one thread per claim that is being deallocated. */
-    private final ExecutorService deallocators = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("deallocate").factory());
+    private final ExecutorService deallocators = Executors.newThreadPerTaskExecutor(Threads.virtual("deallocate"));
 
-    private final Thread thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
+    private final BackgroundTask task =
+            BackgroundTask.named("scheduler").continuously().build(this::step);
     private final AtomicLong skippedNanos = new AtomicLong();
 
     private boolean isListed;
     private long attempts;
     private volatile PendingPods pending = PendingPods.NONE;
-    private volatile boolean closed;
 
     public Scheduler(
             KubernetesClient client,
@@ -105,9 +106,11 @@ public final class Scheduler implements AutoCloseable {
     /** Waits for the informers to sync, then starts scheduling. */
     public void start() throws InterruptedException {
         observer.started(() -> pending);
-        thread.start();
-        while (!informers.start(FIRST_LISTS)) {
-            LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("scheduler is waiting for informer caches to sync");
+        task.start();
+        for (boolean isFirst = true; !informers.start(FIRST_LISTS); isFirst = false) {
+            (isFirst ? LOG.atWarn() : LOG.atDebug())
+                    .addKeyValue("duration", FIRST_LISTS)
+                    .log("scheduler is waiting for informer caches to sync");
         }
         inbox.post(this, true, () -> isListed = true);
         LOG.atInfo().log("scheduler started");
@@ -125,23 +128,12 @@ public final class Scheduler implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        task.cancel();
         observer.stopped();
-        thread.interrupt();
         binder.close();
         failures.close();
         deallocators.shutdownNow();
         events.close();
-    }
-
-    private void run() {
-        try {
-            while (!closed) {
-                step();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the scheduler was closed
-        }
     }
 
     /**
@@ -151,17 +143,26 @@ public final class Scheduler implements AutoCloseable {
     @SuppressWarnings("ThreadPriorityCheck")
     private void step() throws InterruptedException {
         boolean hasSlot = binder.reserve(POLL);
-        applyChanges();
-        pending = queue.counts();
-        if (!hasSlot) {
-            return;
-        }
-        Optional<PodInfo> pod = isListed ? queue.next(queueNanos()) : Optional.empty();
-        if (pod.isEmpty() || !attempt(pod.get())) {
-            binder.release();
+        Optional<PodInfo> pod;
+        boolean isBinding = false;
+        try {
+            applyChanges();
+            pending = queue.counts();
+            if (!hasSlot) {
+                return;
+            }
+            pod = isListed ? queue.next(queueNanos()) : Optional.empty();
+            isBinding = pod.isPresent() && attempt(pod.get());
+        } finally {
+            if (hasSlot && !isBinding) {
+                binder.release();
+            }
         }
         if (pod.isEmpty()) {
-            inbox.await(queue.nanosUntilDue(queueNanos(), POLL.toNanos()), !queue.isEmpty());
+            task.idle(() -> {
+                inbox.await(queue.nanosUntilDue(queueNanos(), POLL.toNanos()), !queue.isEmpty());
+                return true;
+            });
         } else if (++attempts % ATTEMPTS_PER_YIELD == 0) {
             Thread.yield();
         }
@@ -172,7 +173,7 @@ public final class Scheduler implements AutoCloseable {
             try {
                 change.run();
             } catch (RuntimeException e) { // top-level handler for one event: one object must not stop all scheduling
-                if (!closed) {
+                if (!task.isClosed()) {
                     LOG.atWarn().setCause(e).log("failed to apply an event to the scheduler's state");
                 }
             }
@@ -203,7 +204,7 @@ public final class Scheduler implements AutoCloseable {
             observer.unschedulable(attempt);
             return false;
         } catch (RuntimeException e) { // top-level handler for one pod, which is retried after its back-off
-            if (!closed) {
+            if (!task.isClosed()) {
                 LOG.atWarn()
                         .addKeyValue("pod", ObjectKey.of(pod.pod()))
                         .setCause(e)

@@ -4,6 +4,7 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
+import io.kvorum.model.task.Threads;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class BackgroundListener implements AutoCloseable {
         this.address = new InetSocketAddress(reservation.getInetAddress(), reservation.getLocalPort());
         this.server = CompletableFuture.supplyAsync(
                 () -> listen(reservation, credentials, endpoint),
-                Thread.ofPlatform().daemon().name("kvorum-listener")::start);
+                work -> Threads.startPlatform("kvorum-listener", work));
     }
 
     private static ServerSocket reservePort() {

@@ -11,6 +11,7 @@ import io.kvorum.controlplane.ClusterSigners;
 import io.kvorum.controlplane.DeviceExpressions;
 import io.kvorum.http.Endpoint;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.Threads;
 import io.kvorum.scheduler.Scheduler;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.scheduler.SchedulerObserver;
@@ -44,7 +45,7 @@ final class Reconcilers implements AutoCloseable {
     private volatile boolean isClosed;
 
     Reconcilers(Endpoint api, Credentials credentials, InstantSource clock) {
-        this.starter = Thread.ofPlatform().daemon().name("kvorum-controllers").start(() -> {
+        this.starter = Threads.startPlatform("kvorum-controllers", () -> {
             try {
                 start(api, credentials, clock);
             } catch (InterruptedException | RuntimeException | LinkageError e) { // top-level handler of the thread

@@ -10,10 +10,13 @@ import io.kvorum.client.MetadataWatch;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.ObjectMetadata;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.reconcile.QueueWorkers;
+import io.kvorum.client.reconcile.Result;
 import io.kvorum.client.reconcile.WorkQueue;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ReconcileThrottle;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -45,9 +47,7 @@ public final class GarbageCollector implements Controller {
     /** Limits discovery, which thousands of objects whose owner's kind was removed would otherwise trigger repeatedly. */
     private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(1);
 
-    /** An owner's kind may have just been defined, so a warning is logged only after this many attempts. */
-    private static final int TRIES_FOR_KIND = 12;
-
+    private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration FIRST_LISTS = Duration.ofSeconds(30);
     private static final Duration SETTLE = Duration.ofMillis(300);
     private static final int WORKERS = 16;
@@ -58,12 +58,17 @@ public final class GarbageCollector implements Controller {
     private final AbsentOwners absentOwners = new AbsentOwners();
     private final WorkQueue<String> queue = new WorkQueue<>(Backoff.CONTROLLER);
     private final Map<String, MetadataWatch> watches = new ConcurrentHashMap<>();
-    private final List<Thread> threads = new ArrayList<>();
-    /** Released when new kinds may have been added. */
-    private final Semaphore newKinds = new Semaphore(0);
+    private final QueueWorkers<String> workers =
+            new QueueWorkers<>("garbage-collector", WORKERS, queue, this::reconcile);
+    private final BackgroundTask discoveryTask = BackgroundTask.named("garbage-collector-discovery")
+            .every(REDISCOVER)
+            .backoff(RETRY, RETRY)
+            .expecting(KubernetesClientException.class)
+            .build(this::followResources);
 
     private volatile Map<String, ApiResource> resourcesByKind = Map.of();
-    private volatile boolean closed;
+    private boolean areWorkersStarted;
+    private long earliestDiscoveryNanos = System.nanoTime();
 
     public GarbageCollector(ControllerContext context) {
         this.context = context;
@@ -77,20 +82,18 @@ public final class GarbageCollector implements Controller {
 
     @Override
     public void start() {
-        threads.add(Thread.ofVirtual().name("gc-discovery").start(() -> {
-            try {
-                followResources();
-            } finally {
-                closeWatches(); // a discovery may have started some after close()
-            }
-        }));
+        discoveryTask.start();
+    }
+
+    @Override
+    public void cancel() {
+        discoveryTask.cancel();
+        workers.cancel();
     }
 
     @Override
     public void close() {
-        closed = true;
-        queue.close();
-        threads.forEach(Thread::interrupt);
+        cancel();
         closeWatches();
     }
 
@@ -98,47 +101,21 @@ public final class GarbageCollector implements Controller {
         watches.values().forEach(MetadataWatch::close);
     }
 
-    /** Watches all resources, starts the workers once the graph is complete, then periodically discovers new kinds. */
-    private void followResources() {
-        boolean working = false;
-        while (!closed) {
-            try {
-                discover();
-                if (!working) {
-                    awaitLists();
-                    for (int worker = 0; worker < WORKERS; worker++) {
-                        Thread.ofVirtual().name("gc-" + worker).start(this::work);
-                    }
-                    working = true;
-                }
-                awaitNewKinds();
-            } catch (InterruptedException e) {
-                return;
-            } catch (RuntimeException e) { // top-level handler of the thread: discovery is retried
-                if (closed) {
-                    return;
-                }
-                LOG.atWarn().setCause(e).log("garbage collector failed to discover resources");
-                if (!pause(Duration.ofSeconds(2))) {
-                    return;
-                }
+    /** Watches all resources that are served now, and starts the workers once the graph is complete. */
+    private void followResources() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(earliestDiscoveryNanos - System.nanoTime());
+        try {
+            discover();
+        } finally {
+            if (discoveryTask.isClosed()) {
+                closeWatches(); // the discovery may have started some after close()
             }
         }
-    }
-
-    private void awaitNewKinds() throws InterruptedException {
-        if (newKinds.tryAcquire(REDISCOVER.toMillis(), TimeUnit.MILLISECONDS)) {
-            Thread.sleep(BETWEEN_DISCOVERIES);
-            newKinds.drainPermits();
-        }
-    }
-
-    private static boolean pause(Duration wait) {
-        try {
-            Thread.sleep(wait);
-            return true;
-        } catch (InterruptedException e) {
-            return false;
+        earliestDiscoveryNanos = System.nanoTime() + BETWEEN_DISCOVERIES.toNanos();
+        if (!areWorkersStarted) {
+            awaitLists();
+            areWorkersStarted = true;
+            workers.start();
         }
     }
 
@@ -220,42 +197,9 @@ public final class GarbageCollector implements Controller {
                 .ifPresent(owner -> queue.addAfter(ownerUid, ReconcileThrottle.pause(graph.dependentCount(ownerUid))));
     }
 
-    private void work() {
-        try {
-            while (!queue.isClosed()) {
-                Optional<String> uid = queue.take(Duration.ofSeconds(30));
-                if (uid.isPresent()) {
-                    workOn(uid.get());
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void workOn(String uid) {
-        try {
-            Optional<OwnerGraph.Node> node = graph.find(uid);
-            if (node.isPresent()) {
-                collect(node.get());
-            }
-            queue.forgetFailures(uid);
-        } catch (KindNotServed e) {
-            newKinds.release();
-            if (queue.addFailed(uid) > TRIES_FOR_KIND) {
-                LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot garbage-collect an object");
-            }
-        } catch (RuntimeException e) { // top-level handler for one object, which is retried later
-            if (!closed) {
-                int failures = queue.addFailed(uid);
-                (failures < 3 ? LOG.atDebug() : LOG.atWarn())
-                        .addKeyValue("uid", uid)
-                        .setCause(e)
-                        .log("failed to garbage-collect an object, retrying");
-            }
-        } finally {
-            queue.done(uid);
-        }
+    private Result reconcile(String uid) {
+        graph.find(uid).ifPresent(this::collect);
+        return Result.done();
     }
 
     private void collect(OwnerGraph.Node node) {
@@ -333,7 +277,7 @@ public final class GarbageCollector implements Controller {
     /** The owner's kind is not served, so its existence cannot be checked. */
     private static final class KindNotServed extends RuntimeException {
         KindNotServed(String message) {
-            super(message);
+            super(message, null, false, false);
         }
     }
 
@@ -361,6 +305,7 @@ public final class GarbageCollector implements Controller {
         ApiResource resource =
                 resourcesByKind.get(group + "/" + reference.path("kind").asString());
         if (resource == null || !isServedAs(resource, apiVersion)) {
+            discoveryTask.wake(); // the kind may have just been defined
             throw new KindNotServed("%s %s names an owner of kind %s %s, which is not served"
                     .formatted(
                             dependent.resource().groupResource(),

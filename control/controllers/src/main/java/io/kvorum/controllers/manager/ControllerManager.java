@@ -132,8 +132,10 @@ public final class ControllerManager implements AutoCloseable {
 
     /** Waits for the informers to sync, so that no controller acts on incomplete data, then starts every controller. */
     public void start() throws InterruptedException {
-        while (!informers.start(FIRST_LISTS)) {
-            LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("controllers are waiting for informer caches to sync");
+        for (boolean isFirst = true; !informers.start(FIRST_LISTS); isFirst = false) {
+            (isFirst ? LOG.atWarn() : LOG.atDebug())
+                    .addKeyValue("duration", FIRST_LISTS)
+                    .log("controllers are waiting for informer caches to sync");
         }
         controllers.forEach(Controller::start);
         LOG.atInfo().addKeyValue("controllers", controllers.size()).log("controllers started");
@@ -141,6 +143,7 @@ public final class ControllerManager implements AutoCloseable {
 
     @Override
     public void close() {
+        controllers.forEach(Controller::cancel); // all stop concurrently, so that the next term can start soon
         for (Controller controller : controllers.reversed()) {
             controller.close();
         }

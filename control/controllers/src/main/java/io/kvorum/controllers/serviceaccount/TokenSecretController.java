@@ -18,7 +18,6 @@ import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.OptionalFields;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +25,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fills Secrets of type {@code kubernetes.io/service-account-token}, and deletes them with their ServiceAccount. The token is
@@ -36,7 +32,6 @@ import org.slf4j.LoggerFactory;
  * Secrets; writes the Secrets, and removes a deleted one from its ServiceAccount's list.
  */
 public final class TokenSecretController extends KeyedController {
-    private static final Logger LOG = LoggerFactory.getLogger(TokenSecretController.class);
     private static final String TYPE = "kubernetes.io/service-account-token";
     private static final String NAME = "kubernetes.io/service-account.name";
     private static final String UID = "kubernetes.io/service-account.uid";
@@ -50,8 +45,6 @@ public final class TokenSecretController extends KeyedController {
     private final MetadataWatch accounts;
     /** The ServiceAccount of each deleted Secret, by the Secret's key, until that key is reconciled. */
     private final Map<ObjectKey, ObjectKey> accountsOfDeleted = new ConcurrentHashMap<>();
-
-    private volatile @Nullable Thread firstList;
 
     public TokenSecretController(ControllerContext context, String authorityPem) {
         super("serviceaccount-token", 1);
@@ -81,6 +74,12 @@ public final class TokenSecretController extends KeyedController {
         public void gone(String uid) {
             enqueueAll(secrets.byIndex(BY_ACCOUNT, uid));
         }
+
+        /** Checks the Secrets again, because the watch never reports a ServiceAccount that was deleted before the first list. */
+        @Override
+        public void listed() {
+            enqueueAll(secrets.all());
+        }
     }
 
     private void enqueueAll(List<Secret> found) {
@@ -91,27 +90,10 @@ public final class TokenSecretController extends KeyedController {
     public void start() {
         super.start();
         accounts.start();
-        firstList = Thread.ofVirtual().name("serviceaccount-list").start(this::recheckAfterFirstList);
-    }
-
-    /**
-     * Checks the Secrets again after the initial list of ServiceAccounts, because the watch never reports a ServiceAccount that was
-     * deleted before that list.
-     */
-    private void recheckAfterFirstList() {
-        try {
-            while (!accounts.awaitListed(Duration.ofMinutes(1))) {
-                LOG.atWarn().log("ServiceAccounts have not been listed yet");
-            }
-            enqueueAll(secrets.all());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override
     public void close() {
-        Optional.ofNullable(firstList).ifPresent(Thread::interrupt);
         accounts.close();
         super.close();
     }
