@@ -19,22 +19,19 @@ import io.kvorum.etcdserver.service.MaintenanceService;
 import io.kvorum.etcdserver.transport.ClientListener;
 import io.kvorum.etcdserver.watch.WatchMetrics;
 import io.kvorum.etcdserver.watch.WatchService;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.store.StoreException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** etcd's API on the embedded store. Start it once; close it before the store. */
 public final class EtcdServer implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(EtcdServer.class);
-    private static final long RETRY_MILLIS = 200;
+    private static final Duration RETRY = Duration.ofMillis(200);
     /** Three election timeouts, as in etcd. */
-    static final int LOOKS_WITHOUT_LEADER = 3;
+    static final int CHECKS_WITHOUT_LEADER = 3;
 
     private final EtcdServerConfig config;
     private final EmbeddedStore store;
@@ -42,13 +39,18 @@ public final class EtcdServer implements AutoCloseable {
     private final HttpEndpoints pages;
     private final WatchMetrics watches = new WatchMetrics();
     private final ClientListener port;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask publishTask = BackgroundTask.named("etcd-member-publish")
+            .untilSuccess()
+            .backoff(RETRY, RETRY)
+            .expecting(StoreException.class)
+            .uninterruptible()
+            .build(this::describeSelf);
 
     public EtcdServer(EtcdServerConfig config, EmbeddedStore store, RandomGenerator random) {
         this.config = config;
         this.store = store;
         this.random = random;
-        var leader = new LeaderMonitor(store::leadership, config.leaderLookEvery(), LOOKS_WITHOUT_LEADER);
+        var leader = new LeaderMonitor(store::leadership, config.leaderLookEvery(), CHECKS_WITHOUT_LEADER);
         var calls = new CallMetrics();
         this.pages = HttpEndpoints.of(new EmbeddedBackend(store), calls, leader, watches, config.version());
         this.port = new ClientListener(config, pages, calls, leader);
@@ -73,30 +75,13 @@ public final class EtcdServer implements AutoCloseable {
                         .map(BindableService::bindService)
                         .toList(),
                 null);
-        Thread.ofVirtual().name("etcd-publish").start(this::describeSelf);
+        publishTask.start();
     }
 
-    /** Publishes this member's attributes, and retries until a leader accepts them. */
+    /** Publishes this member's attributes, which needs a leader. */
     private void describeSelf() {
         EtcdServerConfig.Names names = config.names();
-        try {
-            boolean isOver = triedToDescribe(names);
-            while (!isOver) {
-                isOver = closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS) || triedToDescribe(names);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean triedToDescribe(EtcdServerConfig.Names names) {
-        try {
-            store.members().describeSelf(names.member(), names.peerUrls(), names.clientUrls());
-            return true;
-        } catch (StoreException e) {
-            log.atDebug().setCause(e).log("failed to publish this member's name to the cluster, retrying");
-            return false;
-        }
+        store.members().describeSelf(names.member(), names.peerUrls(), names.clientUrls());
     }
 
     /** Returns the bound client addresses, with ephemeral ports resolved. */
@@ -116,7 +101,7 @@ public final class EtcdServer implements AutoCloseable {
     /** Aborts running calls; clients retry on another member. */
     @Override
     public void close() {
-        closed.countDown();
+        publishTask.cancel();
         port.close();
     }
 }

@@ -102,7 +102,7 @@ public final class EtcdShim implements AutoCloseable {
 
     private ClientListener started() {
         var store = new SingleMemberBackend(source, config.names());
-        var leader = new LeaderMonitor(store::leadership, config.leaderLookEvery(), EtcdServer.LOOKS_WITHOUT_LEADER);
+        var leader = new LeaderMonitor(store::leadership, config.leaderLookEvery(), EtcdServer.CHECKS_WITHOUT_LEADER);
         var calls = new CallMetrics();
         var watches = new WatchMetrics();
         var headers = new ResponseHeaders(store, config.clusterId());

@@ -3,26 +3,28 @@ package io.kvorum.registry;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.ServedKinds;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.cache.WatchCache;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads the watch cache of every resource, including resources that no client has read. Every server then knows the size of all data,
- * and serves cached objects while an external datastore is unavailable. Runs on its own virtual thread.
+ * and serves cached objects while an external datastore is unavailable.
  */
 final class CachePreloader implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CachePreloader.class);
     /** The interval between checks for newly defined kinds. */
     private static final Duration EVERY = Duration.ofSeconds(30);
 
     private final ServedKinds kinds;
     private final WatchCache cache;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task = BackgroundTask.named("watch-cache-preload")
+            .every(EVERY)
+            .backoff(Duration.ofSeconds(2), EVERY)
+            .deadline(Duration.ofMinutes(30))
+            .expecting(StoreException.class, ApiException.class)
+            .uninterruptible()
+            .build(this::load);
 
     CachePreloader(ServedKinds kinds, WatchCache cache) {
         this.kinds = kinds;
@@ -30,36 +32,20 @@ final class CachePreloader implements AutoCloseable {
     }
 
     void start() {
-        Thread.ofVirtual().name("registry-preload").start(this::run);
-    }
-
-    private void run() {
-        try {
-            do {
-                load();
-            } while (!closed.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.start();
     }
 
     /** Runs one preload pass. Resources that are already cached cost nothing. */
-    void load() {
-        try {
-            for (ResourceType type : kinds.now().resources()) {
-                if (!type.storagePrefix().isEmpty()) { // such as reviews, which are not stored
-                    cache.objects(type);
-                }
+    private void load() {
+        for (ResourceType type : kinds.now().resources()) {
+            if (!type.storagePrefix().isEmpty()) { // such as reviews, which are not stored
+                cache.objects(type);
             }
-        } catch (StoreException | ApiException e) {
-            LOG.atDebug()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to preload some resources into the watch cache");
         }
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
     }
 }

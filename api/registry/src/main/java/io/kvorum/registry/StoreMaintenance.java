@@ -3,6 +3,7 @@ package io.kvorum.registry;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
@@ -14,20 +15,19 @@ import io.kvorum.store.Fence;
 import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Periodic maintenance on the leader: compacts history and deletes expired Events. Runs on its own thread; call {@link #start} and
- * {@link #close} once each.
+ * Periodic maintenance on the leader: compacts history and deletes expired Events. Call {@link #start} and {@link #close}
+ * once each.
  */
 final class StoreMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
@@ -36,7 +36,8 @@ final class StoreMaintenance implements AutoCloseable {
     private final Store store;
     private final InstantSource clock;
     private final RegistryConfiguration configuration;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask compactionTask;
+    private final BackgroundTask eventExpiryTask;
     private volatile @Nullable Fence fence;
     private Revision reachedLastTime = Revision.ZERO;
 
@@ -44,11 +45,25 @@ final class StoreMaintenance implements AutoCloseable {
         this.store = store;
         this.clock = clock;
         this.configuration = configuration;
+        this.compactionTask = periodic("history-compaction").build(this::compactHistory);
+        this.eventExpiryTask = periodic("event-expiry").build(this::expireEvents);
+    }
+
+    private BackgroundTask.Builder periodic(String name) {
+        Duration interval = configuration.history();
+        return BackgroundTask.named(name)
+                .after(interval)
+                .every(interval)
+                .backoff(Duration.ofSeconds(5), interval)
+                .deadline(Duration.ofMinutes(30))
+                .expecting(StoreException.class)
+                .uninterruptible();
     }
 
     void start() {
         lead();
-        Thread.ofVirtual().name("registry-housekeeping").start(this::run);
+        compactionTask.start();
+        eventExpiryTask.start();
     }
 
     /** Subscribes to leadership changes. */
@@ -58,30 +73,16 @@ final class StoreMaintenance implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        compactionTask.cancel();
+        eventExpiryTask.cancel();
     }
 
-    private void run() {
-        try {
-            while (!closed.await(configuration.history().toMillis(), TimeUnit.MILLISECONDS)) {
-                tick();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Runs one maintenance pass. Failed steps are retried in the next pass. */
-    void tick() {
-        Fence term = fence;
+    /** Compacts up to the revision of the last successful run, so that a retry does not shorten the history. */
+    void compactHistory() {
         Revision reached = store.status().revision();
-        if (term != null) {
-            try {
-                compact();
-                expireEvents(term);
-            } catch (StoreException e) {
-                LOG.atWarn().setCause(e).log("datastore maintenance failed, retrying at the next interval");
-            }
+        if (fence != null && store.status().compacted().isBefore(reachedLastTime)) {
+            store.compact(reachedLastTime);
+            LOG.atDebug().addKeyValue("revision", reachedLastTime).log("history compacted");
         }
         reachedLastTime = reached;
     }
@@ -91,13 +92,6 @@ final class StoreMaintenance implements AutoCloseable {
         Fence term = fence;
         if (term != null) {
             expireEvents(term);
-        }
-    }
-
-    private void compact() {
-        if (store.status().compacted().isBefore(reachedLastTime)) {
-            store.compact(reachedLastTime);
-            LOG.atDebug().addKeyValue("revision", reachedLastTime).log("history compacted");
         }
     }
 

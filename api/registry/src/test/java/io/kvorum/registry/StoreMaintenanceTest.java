@@ -37,11 +37,11 @@ class StoreMaintenanceTest {
     void historyOlderThanTheLastRoundIsCompacted() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         StoreMaintenance housekeeping = after(Duration.ZERO);
-        housekeeping.tick();
+        housekeeping.compactHistory();
         Revision then = cluster.store.status().revision();
         cluster.create(cluster.configMaps, configMap("b", "1"));
         assertThat(cluster.store.status().compacted()).isEqualTo(Revision.ZERO);
-        housekeeping.tick();
+        housekeeping.compactHistory();
         assertThat(cluster.store.status().compacted()).isEqualTo(then);
     }
 
@@ -49,9 +49,9 @@ class StoreMaintenanceTest {
     void eventsExpireAnHourAfterTheirLastChange() {
         event("old", "2026-05-04T03:02:01Z");
         event("repeated", "2026-05-04T03:50:00Z");
-        after(Duration.ofMinutes(59)).tick();
+        after(Duration.ofMinutes(59)).expireEvents();
         assertThat(cluster.registry.list(events, ListOptions.ALL).items()).hasSize(2);
-        after(Duration.ofMinutes(61)).tick();
+        after(Duration.ofMinutes(61)).expireEvents();
         assertThat(cluster.names(events, cluster.registry.list(events, ListOptions.ALL)))
                 .containsExactly("repeated");
     }
@@ -63,7 +63,7 @@ class StoreMaintenanceTest {
                         cluster.store,
                         InstantSource.fixed(Cluster.NOW.plus(Duration.ofHours(2))),
                         RegistryConfiguration.STANDARD)
-                .tick();
+                .expireEvents();
         assertThat(cluster.registry.list(events, ListOptions.ALL).items()).hasSize(1);
     }
 }

@@ -2,11 +2,11 @@ package io.kvorum.supervisor;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.tunnel.Tunnel;
 import io.kvorum.tunnel.TunnelTransport;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayDeque;
@@ -35,7 +35,7 @@ public final class NodeTunnels implements AutoCloseable {
     /** The tunnels of each node, newest first, because an older one may already be disconnected. */
     private final Map<String, Deque<Tunnel>> tunnels = new HashMap<>();
 
-    private final Map<String, ServerSocket> listeners = new HashMap<>();
+    private final Map<String, Listener> listeners = new HashMap<>();
     private boolean isClosed;
 
     public NodeTunnels(RandomGenerator random) {
@@ -86,7 +86,7 @@ public final class NodeTunnels implements AutoCloseable {
         known.remove(tunnel);
         if (known.isEmpty()) {
             tunnels.remove(node);
-            close(listeners.remove(node));
+            Optional.ofNullable(listeners.remove(node)).ifPresent(Listener::close);
         }
     }
 
@@ -95,41 +95,59 @@ public final class NodeTunnels implements AutoCloseable {
         if (!tunnels.containsKey(node)) {
             return OptionalInt.empty();
         }
-        ServerSocket known = listeners.get(node);
-        if (known == null) {
+        Listener known = listeners.get(node);
+        if (known == null || known.socket.isClosed()) {
             try {
-                known = open(node);
+                known = new Listener(node);
             } catch (IOException e) {
                 LOG.atWarn().addKeyValue("node", node).setCause(e).log("failed to open a listener for a node tunnel");
                 return OptionalInt.empty();
             }
             listeners.put(node, known);
+            known.task.start();
         }
-        return OptionalInt.of(known.getLocalPort());
+        return OptionalInt.of(known.socket.getLocalPort());
     }
 
-    private ServerSocket open(String node) throws IOException {
-        var listener = new ServerSocket();
-        listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
-        Thread.ofVirtual().name("tunnel-listener-", 0).start(() -> accept(node, listener));
-        return listener;
-    }
+    /** The loopback listener of one node. If an interrupt closes its socket, the next caller gets a new listener. */
+    private final class Listener {
+        private final String node;
+        private final ServerSocket socket;
+        private final BackgroundTask task;
 
-    private void accept(String node, ServerSocket listener) {
-        while (!listener.isClosed()) {
+        Listener(String node) throws IOException {
+            this.node = node;
+            this.socket = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
+            this.task = BackgroundTask.named("node-tunnel-listener")
+                    .subject(node)
+                    .continuously()
+                    .expecting(IOException.class)
+                    .uninterruptible()
+                    .build(this::accept);
+        }
+
+        private void accept() throws IOException {
+            if (socket.isClosed()) {
+                task.cancel();
+                return;
+            }
+            task.progressed(); // an idle listener must not prolong an earlier failure
+            Socket caller = task.idle(socket::accept);
+            Tunnel tunnel = newest(node);
+            if (tunnel == null) {
+                caller.close();
+            } else {
+                caller.setTcpNoDelay(true);
+                tunnel.carry(caller, "tcp", KUBELET);
+            }
+        }
+
+        void close() {
+            task.cancel();
             try {
-                Socket caller = listener.accept();
-                Tunnel tunnel = newest(node);
-                if (tunnel == null) {
-                    caller.close();
-                } else {
-                    caller.setTcpNoDelay(true);
-                    tunnel.carry(caller, "tcp", KUBELET);
-                }
-            } catch (IOException e) {
-                if (!listener.isClosed()) {
-                    LOG.atDebug().addKeyValue("node", node).setCause(e).log("the listener of a node tunnel failed");
-                }
+                socket.close();
+            } catch (IOException alreadyGone) {
+                // no connection is pending
             }
         }
     }
@@ -144,17 +162,7 @@ public final class NodeTunnels implements AutoCloseable {
         isClosed = true;
         tunnels.values().forEach(known -> known.forEach(Tunnel::close));
         tunnels.clear();
-        listeners.values().forEach(NodeTunnels::close);
+        listeners.values().forEach(Listener::close);
         listeners.clear();
-    }
-
-    private static void close(@Nullable ServerSocket listener) {
-        try {
-            if (listener != null) {
-                listener.close();
-            }
-        } catch (IOException alreadyGone) {
-            // no connection is pending
-        }
     }
 }

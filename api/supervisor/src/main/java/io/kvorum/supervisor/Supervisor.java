@@ -11,6 +11,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -41,6 +43,9 @@ public final class Supervisor implements Endpoint {
     private final Endpoint api;
     private final Authentication authentication;
     private final Map<String, Route> routes;
+    /** The routes whose failure was logged, until they succeed. Nodes retry throughout an outage. */
+    private final Set<String> failingRoutes = ConcurrentHashMap.newKeySet();
+
     private final Semaphore readers = new Semaphore(READING, true);
     private final Semaphore writers = new Semaphore(WRITING, true);
 
@@ -89,13 +94,20 @@ public final class Supervisor implements Endpoint {
         }
         try {
             answer(path, exchange);
+            if (failingRoutes.remove(path)) {
+                LOG.atInfo().addKeyValue("path", path).log("serving joining nodes again");
+            }
         } catch (RequestRejected rejection) {
             reject(exchange, rejection);
         } catch (IOException | RuntimeException e) {
             if (exchange.isCommitted()) {
                 throw e;
             }
-            LOG.atWarn().addKeyValue("path", path).setCause(e).log("failed to serve a joining node");
+            boolean isFirst = !routes.containsKey(path) || failingRoutes.add(path);
+            (isFirst ? LOG.atWarn() : LOG.atDebug())
+                    .addKeyValue("path", path)
+                    .setCause(e)
+                    .log("failed to serve a joining node");
             reject(exchange, new RequestRejected(503, "this server is unavailable: " + e.getMessage()));
         }
     }

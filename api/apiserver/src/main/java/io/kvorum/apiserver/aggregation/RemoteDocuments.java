@@ -5,30 +5,25 @@ import io.kvorum.apimachinery.openapi.RemoteSchemas;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.http.Headers;
+import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Caches the discovery and OpenAPI documents of an aggregated API. Polls on its own thread, so that discovery never waits for that
+ * Caches the discovery and OpenAPI documents of an aggregated API. Polls in a background task, so that discovery never waits for that
  * server. Thread-safe; start and close it once.
  */
 final class RemoteDocuments implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(RemoteDocuments.class);
     private static final Duration EVERY = Duration.ofSeconds(60);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final GroupVersion groupVersion;
     private final ExtensionApiServer server;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundTask task;
     private JsonNode resources = Tree.object();
     private volatile RemoteVersion version;
     private volatile Optional<String> openApiV3 = Optional.empty();
@@ -38,13 +33,16 @@ final class RemoteDocuments implements AutoCloseable {
         this.groupVersion = groupVersion;
         this.server = server;
         this.version = RemoteVersion.of(groupVersion, resources, false);
-        this.thread = Thread.ofVirtual()
-                .name("discovery-" + groupVersion.apiVersion())
-                .unstarted(this::run);
+        this.task = BackgroundTask.named("aggregated-api-discovery")
+                .subject(groupVersion.apiVersion())
+                .every(EVERY)
+                .backoff(RETRY, RETRY)
+                .expecting(IOException.class)
+                .build(this::refresh);
     }
 
     void start() {
-        thread.start();
+        task.start();
     }
 
     /** The API's path, such as {@code /apis/metrics.k8s.io/v1beta1}. */
@@ -68,39 +66,34 @@ final class RemoteDocuments implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 
-    private void run() {
+    private void refresh() throws IOException {
         try {
-            Duration pause;
-            do {
-                pause = refresh() ? EVERY : RETRY;
-            } while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            refreshResources();
+            refreshOpenApi();
+        } catch (RuntimeException e) { // the documents of another server must not make this one unhealthy
+            throw new IOException("cannot read the documents of the aggregated API: " + e, e);
         }
     }
 
-    private boolean refresh() {
+    private void refreshResources() throws IOException {
+        boolean isFresh = false;
         try {
             resources = document(groupVersion.path());
-            version = RemoteVersion.of(groupVersion, resources, true);
-        } catch (IOException | JacksonException e) {
-            version = RemoteVersion.of(groupVersion, resources, false);
-            log.atDebug()
-                    .addKeyValue("api", groupVersion.apiVersion())
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to fetch the discovery or OpenAPI document of an aggregated API");
-            return false;
+            isFresh = true;
+        } finally {
+            version = RemoteVersion.of(groupVersion, resources, isFresh);
         }
+    }
+
+    private void refreshOpenApi() {
         String path = groupVersion.path().substring(1);
         openApiV3 = requested("/openapi/v3")
                 .map(index -> Tree.text(index, "paths", path, "serverRelativeURL"))
                 .filter(url -> !url.isEmpty());
         schemas = requested("/openapi/v2").map(document -> RemoteSchemas.of(groupVersion, document));
-        return true;
     }
 
     /** Fetches an optional document; returns empty on failure. */

@@ -1,6 +1,7 @@
 package io.kvorum.apiserver.audit;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.model.task.BackgroundTask;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,9 @@ final class AuditLog implements AutoCloseable {
     private final AtomicLong events = new AtomicLong();
     private final Counter lost;
     private final AtomicLong complained = new AtomicLong(System.nanoTime() - COMPLAINT_PAUSE.toNanos());
-    private final Thread writer;
+    private final AtomicBoolean isLossReported = new AtomicBoolean();
+    private final BackgroundTask task =
+            BackgroundTask.named("audit-log").continuously().onPlatformThread().build(this::writeNext);
     /** Set when a wait timed out since the last write, so that other requests do not wait. */
     private volatile boolean isStalled;
 
@@ -73,7 +77,7 @@ final class AuditLog implements AutoCloseable {
                 .help("Audit events dropped because the disk was full or too slow.")
                 .labelNames("plugin")
                 .register(metrics);
-        this.writer = Thread.ofPlatform().daemon().name("audit-log").start(this::run);
+        task.start();
     }
 
     /** @throws ApiException 500 in strict mode if the event cannot be recorded */
@@ -102,7 +106,10 @@ final class AuditLog implements AutoCloseable {
         lost.labelValues(PLUGIN).inc();
         long now = System.nanoTime();
         long before = complained.get();
-        if (now - before >= COMPLAINT_PAUSE.toNanos() && complained.compareAndSet(before, now)) {
+        if (!isLossReported.get()
+                && now - before >= COMPLAINT_PAUSE.toNanos()
+                && complained.compareAndSet(before, now)) {
+            isLossReported.set(true);
             log.atError()
                     .addKeyValue("reason", why)
                     .addKeyValue("lost", (long) lost.labelValues(PLUGIN).get())
@@ -110,16 +117,20 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    private void run() {
+    private void writeNext() throws InterruptedException {
+        task.progressed(); // an empty queue must not prolong an earlier failure
+        Entry next = task.idle(waiting::take);
+        if (next.event.isPresent()) {
+            write(next, next.event.get());
+            return;
+        }
         try {
-            for (Entry next = waiting.take(); next.event.isPresent(); next = waiting.take()) {
-                write(next, next.event.get());
-            }
             target.close();
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         } catch (IOException e) {
             lose(e.toString());
+        } finally {
+            task.cancel();
+            next.done.countDown();
         }
     }
 
@@ -130,6 +141,11 @@ final class AuditLog implements AutoCloseable {
             entry.isWritten = true;
             events.incrementAndGet();
             isStalled = false;
+            if (waiting.isEmpty() && isLossReported.compareAndSet(true, false)) {
+                log.atInfo()
+                        .addKeyValue("count", (long) lost.labelValues(PLUGIN).get())
+                        .log("no longer dropping audit events");
+            }
         } catch (IOException | RuntimeException e) {
             lose(e.toString());
         } finally {
@@ -145,10 +161,11 @@ final class AuditLog implements AutoCloseable {
     /** Flushes queued events, with a timeout. */
     @Override
     public void close() {
-        waiting.add(new Entry(Optional.empty()));
+        Entry last = new Entry(Optional.empty());
+        waiting.add(last);
         try {
-            if (!writer.join(LAST_WRITES)) {
-                writer.interrupt();
+            if (!task.isClosed() && !last.done.await(LAST_WRITES.toMillis(), TimeUnit.MILLISECONDS)) {
+                task.cancel();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.audit;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -128,7 +129,7 @@ final class RotatedFile extends OutputStream {
     /** Deletes and compresses old backups in the background, so that logging does not wait. */
     private void tidyAside() {
         Instant now = clock.instant();
-        Thread.ofPlatform().daemon().name("audit-log-rotation").start(() -> {
+        Threads.startPlatform("audit-log-rotation", () -> {
             try {
                 tidy(now);
             } catch (IOException e) {

@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.model.task.Threads;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.ObjectPath;
 import io.kvorum.registry.request.WriteOptions;
@@ -40,7 +41,7 @@ public final class TokenSecretUsage {
         String today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString();
         boolean isDue = !today.equals(Tree.text(secret, "metadata", "labels", LAST_USED));
         if (isDue && pendingUids.size() < MAX_PENDING && pendingUids.add(Fields.uid(secret))) {
-            Thread.ofVirtual().name("token-usage").start(() -> label(secret, today));
+            Threads.start("token-usage", () -> label(secret, today));
         }
     }
 

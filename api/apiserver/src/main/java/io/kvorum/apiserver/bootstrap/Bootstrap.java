@@ -4,10 +4,13 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.Fields;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.ObjectPath;
 import io.kvorum.registry.request.WriteOptions;
 import io.kvorum.registry.request.WriteScope;
+import io.kvorum.registry.storage.StoreFailures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -19,19 +22,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Creates the objects that every cluster starts with. Keeps reconciling the system namespaces, the {@code kubernetes} Service and the
  * Endpoints of the API servers and of etcd, so that {@code kubectl delete all --all} cannot permanently cut pods off from the API.
  *
- * <p>Runs on its own virtual thread and retries while the store has no quorum; a replica that already has the objects needs none.
+ * <p>Retries while the store has no quorum; a replica that already has the objects needs none.
  * Several servers may run it concurrently.
  */
 public final class Bootstrap implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration UPKEEP_EVERY = Duration.ofSeconds(10);
     /** The number of concurrent workers. Each object needs a quorum read or a write, and concurrent requests share a round trip. */
@@ -40,10 +40,15 @@ public final class Bootstrap implements AutoCloseable {
     private final Registry registry;
     private final ClusterIdentity identity;
     private final InstantSource clock;
-    private final Duration upkeepEvery;
+
     private final CountDownLatch done = new CountDownLatch(1);
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = Thread.ofVirtual().name("bootstrap").unstarted(this::run);
+    private final BackgroundTask createTask = BackgroundTask.named("bootstrap")
+            .untilSuccess()
+            .backoff(RETRY, RETRY)
+            .expecting(ApiException.class)
+            .build(this::create);
+    private final BackgroundTask reconcileTask;
+    private boolean isComplete;
 
     public Bootstrap(Registry registry, ClusterIdentity identity, InstantSource clock) {
         this(registry, identity, clock, UPKEEP_EVERY);
@@ -53,11 +58,15 @@ public final class Bootstrap implements AutoCloseable {
         this.registry = registry;
         this.identity = identity;
         this.clock = clock;
-        this.upkeepEvery = upkeepEvery;
+        this.reconcileTask = BackgroundTask.named("bootstrap-reconciler")
+                .every(upkeepEvery)
+                .backoff(RETRY, upkeepEvery)
+                .expecting(ApiException.class)
+                .build(this::reconcile);
     }
 
     public void start() {
-        thread.start();
+        createTask.start();
     }
 
     /** Returns true once all objects have existed since startup. */
@@ -72,43 +81,29 @@ public final class Bootstrap implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        createTask.cancel();
+        reconcileTask.cancel();
     }
 
-    private void run() {
-        try {
-            while (!succeeds(this::ensureAll)) {
-                if (closed.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                    return;
-                }
+    private void create() throws InterruptedException {
+        ensureAll();
+        reconcileTask.start();
+    }
+
+    /** Runs every part even if another fails, then throws the first failure. */
+    private void reconcile() {
+        List<RuntimeException> failures = new ArrayList<>();
+        for (Runnable part :
+                List.<Runnable>of(this::restoreDeleted, this::ensureEndpoints, done::countDown, this::ensureRest)) {
+            try {
+                part.run();
+            } catch (RuntimeException e) {
+                failures.add(e);
             }
-            boolean isComplete = false;
-            do {
-                succeeds(this::restoreDeleted);
-                succeeds(this::ensureEndpoints);
-                done.countDown();
-                isComplete = isComplete || succeeds(this::ensureRest);
-            } while (!closed.await(upkeepEvery.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
-    }
-
-    private interface Step {
-        void run() throws InterruptedException;
-    }
-
-    private static boolean succeeds(Step step) throws InterruptedException {
-        try {
-            step.run();
-            return true;
-        } catch (ApiException e) {
-            log.atDebug().addKeyValue("reason", e.getMessage()).log("failed to write the bootstrap objects, retrying");
-        } catch (RuntimeException e) {
-            log.atError().setCause(e).log("failed to write the bootstrap objects, retrying");
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
         }
-        return false;
     }
 
     private void ensureAll() throws InterruptedException {
@@ -118,8 +113,7 @@ public final class Bootstrap implements AutoCloseable {
         once.add(BootstrapObjects.service(identity));
         once.forEach(entry -> steps.add(() -> ensureExists(entry)));
         DefaultPolicy.entries().forEach(entry -> steps.add(() -> ensurePolicy(entry)));
-        try (var workers = Executors.newFixedThreadPool(
-                AT_ONCE, Thread.ofVirtual().name("bootstrap-", 0).factory())) {
+        try (var workers = Executors.newFixedThreadPool(AT_ONCE, Threads.virtual("bootstrap-write"))) {
             for (Future<Boolean> step : workers.invokeAll(steps)) {
                 await(step);
             }
@@ -144,13 +138,17 @@ public final class Bootstrap implements AutoCloseable {
     }
 
     private void ensureEndpoints() {
-        List<String> addresses =
-                identity.serverAddresses().get().stream().sorted().distinct().toList();
+        List<String> addresses = StoreFailures.translated(identity.serverAddresses()).stream()
+                .sorted()
+                .distinct()
+                .toList();
         if (!addresses.isEmpty()) {
             ServiceEndpoints.of(addresses, identity.port()).forEach(this::ensureSame);
         }
-        List<String> members =
-                identity.storeAddresses().get().stream().sorted().distinct().toList();
+        List<String> members = StoreFailures.translated(identity.storeAddresses()).stream()
+                .sorted()
+                .distinct()
+                .toList();
         if (!members.isEmpty()) {
             ensureSame(ServiceEndpoints.ofStore(members));
         }
@@ -170,9 +168,13 @@ public final class Bootstrap implements AutoCloseable {
 
     /** Creates the objects that only other programs need. Startup does not wait for them. */
     private void ensureRest() {
+        if (isComplete) {
+            return;
+        }
         ensureSame(BootstrapObjects.authentication(identity.authorities()));
         createUnlessThere(BootstrapObjects.serviceRange(registry.serviceRanges()));
         createUnlessThere(BootstrapObjects.tokenTracking(clock.instant()));
+        isComplete = true;
     }
 
     /** Creates the object, or resets everything except its metadata to the desired state. */

@@ -7,6 +7,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.DeleteOptions;
 import io.kvorum.registry.request.ObjectPath;
@@ -21,16 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps a local APIService for each group version that this server serves. Runs on its own thread on every server, and compares
+ * Keeps a local APIService for each group version that this server serves. Runs on every server, and compares
  * only what it holds in memory until something differs.
  *
  * <p>An APIService labelled {@code onstart} is corrected or deleted at most once per process, so that servers with different
@@ -55,8 +55,14 @@ public final class LocalApiServices implements AutoCloseable {
     private final Set<GroupVersion> embedded = ConcurrentHashMap.newKeySet();
     private final Map<String, Stored> stored = new ConcurrentHashMap<>();
     private final Set<String> corrected = new HashSet<>();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = Thread.ofVirtual().name("local-apiservices").unstarted(this::run);
+    /** The APIServices whose failed write was logged, until a write succeeds. */
+    private final Set<String> reported = new HashSet<>();
+
+    private long rounds;
+    private final BackgroundTask task = BackgroundTask.named("local-apiservices")
+            .every(() -> rounds == 0 ? UNTIL_SYNCED : INTERVAL)
+            .build(this::reconcileIfSynced);
+    private volatile ClusterObjects.@Nullable Following following;
 
     /** @param hasCustomResources whether the catalogue has all definitions that existed at the start */
     public LocalApiServices(Registry registry, ClusterObjects objects, BooleanSupplier hasCustomResources) {
@@ -66,7 +72,8 @@ public final class LocalApiServices implements AutoCloseable {
     }
 
     public void start() {
-        thread.start();
+        following = objects.follow(KnownResources.API_SERVICES, new Cache());
+        task.start();
     }
 
     /** Registers an API that another component of this process serves. */
@@ -76,20 +83,13 @@ public final class LocalApiServices implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
+        Optional.ofNullable(following).ifPresent(ClusterObjects.Following::close);
     }
 
-    private void run() {
-        try (ClusterObjects.Following following = objects.follow(KnownResources.API_SERVICES, new Cache())) {
-            long rounds = 0;
-            do {
-                if (following.isSynced() && hasCustomResources.getAsBoolean()) {
-                    reconcile(rounds++ >= STARTUP_ROUNDS);
-                }
-            } while (!closed.await((rounds == 0 ? UNTIL_SYNCED : INTERVAL).toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    private void reconcileIfSynced() {
+        if (following != null && following.isSynced() && hasCustomResources.getAsBoolean()) {
+            reconcile(rounds++ >= STARTUP_ROUNDS);
         }
     }
 
@@ -141,9 +141,11 @@ public final class LocalApiServices implements AutoCloseable {
     }
 
     /** Runs a write of the named APIService. A failed write is retried in the next round. */
-    private static boolean write(String name, Runnable write) {
+    private boolean write(String name, Runnable write) {
         try {
             write.run();
+            reported.remove(name);
+            task.progressed();
             return true;
         } catch (ApiException e) {
             log.atDebug()
@@ -151,7 +153,10 @@ public final class LocalApiServices implements AutoCloseable {
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to write a local APIService");
         } catch (RuntimeException e) {
-            log.atError().addKeyValue("apiservice", name).setCause(e).log("failed to write a local APIService");
+            (reported.add(name) ? log.atError() : log.atDebug())
+                    .addKeyValue("apiservice", name)
+                    .setCause(e)
+                    .log("failed to write a local APIService");
         }
         return false;
     }

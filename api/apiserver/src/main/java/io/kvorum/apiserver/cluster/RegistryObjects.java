@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.MappedList;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.ObjectWatch;
 import io.kvorum.registry.cache.StoredObject;
@@ -18,13 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Implements {@link ClusterObjects} on the registry, with one virtual thread per watched kind. Thread-safe. */
+/** Implements {@link ClusterObjects} on the registry, with one background task per watched kind. Thread-safe. */
 public final class RegistryObjects implements ClusterObjects {
     private static final Logger log = LoggerFactory.getLogger(RegistryObjects.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -78,32 +77,25 @@ public final class RegistryObjects implements ClusterObjects {
     private final class Follower implements Following {
         private final ResourceType type;
         private final Listener listener;
-        private final CountDownLatch closed = new CountDownLatch(1);
-        private final Thread thread;
+        private final BackgroundTask task;
         private volatile boolean isSynced;
         private volatile Revision delivered = Revision.ZERO;
 
         Follower(ResourceType type, Listener listener) {
             this.type = type;
             this.listener = listener;
-            this.thread =
-                    Thread.ofVirtual().name("follow-" + type.id().resource()).unstarted(this::run);
+            this.task = BackgroundTask.named("registry-watch")
+                    .subject(type.id().qualified())
+                    .every(PAUSE)
+                    .backoff(PAUSE, PAUSE)
+                    .build(this::attempt);
         }
 
         void start() {
-            thread.start();
+            task.start();
         }
 
-        private void run() {
-            try {
-                do {
-                    attempt();
-                } while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
+        /** An expired watch is routine, and an outage of the datastore affects all watches at once, so neither is reported. */
         private void attempt() throws InterruptedException {
             try {
                 watch();
@@ -112,11 +104,6 @@ public final class RegistryObjects implements ClusterObjects {
                         .addKeyValue("resource", type.id().qualified())
                         .addKeyValue("reason", missed.getMessage())
                         .log("restarting the watch");
-            } catch (RuntimeException e) {
-                log.atWarn()
-                        .setCause(e)
-                        .addKeyValue("resource", type.id().qualified())
-                        .log("watch failed, restarting");
             }
         }
 
@@ -127,9 +114,10 @@ public final class RegistryObjects implements ClusterObjects {
             listener.replaced(MappedList.of(
                     watch.initialEvents(), event -> listener.outline(registry.tree(type, event.object()))));
             isSynced = true;
-            while (closed.getCount() > 0) {
+            while (!task.isClosed()) {
+                task.progressed();
                 delivered = watch.delivered();
-                watch.next(TIMEOUT).forEach(this::tell);
+                task.idle(() -> watch.next(TIMEOUT)).forEach(this::tell);
             }
         }
 
@@ -153,8 +141,7 @@ public final class RegistryObjects implements ClusterObjects {
         @Override
         public void close() {
             followers.remove(this);
-            closed.countDown();
-            thread.interrupt();
+            task.cancel();
         }
     }
 }

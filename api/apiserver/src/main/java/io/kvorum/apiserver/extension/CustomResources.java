@@ -10,6 +10,7 @@ import io.kvorum.kinds.CustomResource;
 import io.kvorum.kinds.custom.Definition;
 import io.kvorum.kinds.custom.RegexCache;
 import io.kvorum.kinds.extension.CustomResourceDefinition;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.DeleteOptions;
 import io.kvorum.registry.request.ListOptions;
@@ -20,13 +21,13 @@ import io.kvorum.registry.request.WriteScope;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -49,15 +50,20 @@ public final class CustomResources implements AutoCloseable {
     private final WebhookCalls converters;
     private final RegexCache patterns = new RegexCache();
     private final Map<String, ObjectNode> definitions = new TreeMap<>();
-    /** Signals that something changed, so a capacity of one is enough. */
-    private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
-
-    /** Compiled definitions by revision. Used only by the worker. */
+    /** The revisions of the definitions whose failure was logged. Used only by the task. */
+    private final Set<String> reported = new HashSet<>();
+    /** Compiled definitions by revision. Used only by the task. */
     private Map<String, List<CustomResource>> compiled = Map.of();
 
     private volatile boolean hasAll;
     private volatile boolean isReady;
-    private final Thread worker = Thread.ofVirtual().name("custom-resources").unstarted(this::run);
+    private boolean isRetryNeeded;
+    /** The deadline allows for the deletion of all objects of one definition. */
+    private final BackgroundTask task = BackgroundTask.named("custom-resources")
+            .every(() -> isRetryNeeded ? RETRY : ChronoUnit.FOREVER.getDuration())
+            .deadline(Duration.ofMinutes(30))
+            .build(this::reconcile);
+
     private ClusterObjects.@Nullable Following following;
 
     /** @param converters the webhook clients, used only for custom resource conversion */
@@ -70,7 +76,7 @@ public final class CustomResources implements AutoCloseable {
 
     public void start() {
         following = objects.follow(KnownResources.DEFINITIONS, new Keeper());
-        worker.start();
+        task.start();
     }
 
     /** Returns true once the resources of all initial definitions are served. */
@@ -83,11 +89,11 @@ public final class CustomResources implements AutoCloseable {
         if (following != null) {
             following.close();
         }
-        worker.interrupt();
+        task.cancel();
         converters.close();
     }
 
-    /** Receives definition changes and queues them for the worker. */
+    /** Receives definition changes and wakes the task. */
     private final class Keeper implements ClusterObjects.Listener {
         @Override
         public void replaced(List<ObjectNode> all) {
@@ -121,24 +127,15 @@ public final class CustomResources implements AutoCloseable {
             synchronized (definitions) {
                 change.run();
             }
-            changes.offer(true);
+            task.wake();
         }
     }
 
-    private void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                boolean knewAll = hasAll;
-                boolean isSettled = settle();
-                isReady |= knewAll;
-                if (isSettled) {
-                    changes.take();
-                } else {
-                    changes.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
-                }
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+    private void reconcile() {
+        boolean knewAll = hasAll;
+        isRetryNeeded = !settle();
+        if (knewAll) {
+            isReady = true;
         }
     }
 
@@ -155,6 +152,8 @@ public final class CustomResources implements AutoCloseable {
                         || (!each.isBeingDeleted()
                                 && acceptance(each, names).conflict().isEmpty()))
                 .toList());
+        reported.removeIf(
+                revision -> all.stream().noneMatch(each -> each.revision().equals(revision)));
         boolean isSettled = true;
         for (Definition each : all) {
             try {
@@ -166,7 +165,7 @@ public final class CustomResources implements AutoCloseable {
                         .log("failed to reconcile a custom resource definition, retrying");
                 isSettled = false;
             } catch (RuntimeException e) {
-                log.atWarn()
+                (reported.add(each.revision()) ? log.atWarn() : log.atDebug())
                         .setCause(e)
                         .addKeyValue("definition", each.name())
                         .log("skipping a custom resource definition until it changes");

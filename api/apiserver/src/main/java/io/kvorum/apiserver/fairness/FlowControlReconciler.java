@@ -7,6 +7,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.flowcontrol.StandardFlowControl;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.DeleteOptions;
 import io.kvorum.registry.request.ListOptions;
@@ -20,20 +21,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Creates the default FlowSchemas and PriorityLevelConfigurations, restores their specs unless an administrator manages them, and
- * reports in each FlowSchema's status whether its priority level exists. Runs on its own virtual thread on every API server; all servers
+ * reports in each FlowSchema's status whether its priority level exists. Runs on every API server; all servers
  * write the same values.
  */
 final class FlowControlReconciler implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(FlowControlReconciler.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofSeconds(5);
     /** The minimum pause between reconciliations. It limits the write rate when servers of two releases have different default specs. */
@@ -41,10 +37,12 @@ final class FlowControlReconciler implements AutoCloseable {
 
     private final Registry registry;
     private final InstantSource clock;
-    /** Signals that something changed, so a capacity of one is enough. */
-    private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
-
-    private final Thread worker = Thread.ofVirtual().name("flow-control-upkeep").unstarted(this::run);
+    private final BackgroundTask task = BackgroundTask.named("flow-control-objects")
+            .every(EVERY)
+            .backoff(LEAST_PAUSE, RETRY)
+            .expecting(ApiException.class)
+            .build(this::reconcile);
+    private long earliestRunNanos = System.nanoTime();
 
     FlowControlReconciler(Registry registry, InstantSource clock) {
         this.registry = registry;
@@ -52,45 +50,25 @@ final class FlowControlReconciler implements AutoCloseable {
     }
 
     void start() {
-        worker.start();
+        task.start();
     }
 
     /** Signals that an object has changed. */
     void wake() {
-        changes.offer(true);
+        task.wake();
     }
 
     @Override
     public void close() {
-        worker.interrupt();
+        task.cancel();
     }
 
-    private void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                Duration pause = succeeds() ? EVERY : RETRY;
-                Thread.sleep(LEAST_PAUSE);
-                changes.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean succeeds() {
-        try {
-            ensure(KnownResources.PRIORITY_LEVELS, StandardFlowControl.priorityLevels());
-            ensure(KnownResources.FLOW_SCHEMAS, StandardFlowControl.flowSchemas());
-            tellOfLevels();
-            return true;
-        } catch (ApiException e) {
-            log.atDebug()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to write the flow control objects, retrying");
-        } catch (RuntimeException e) {
-            log.atWarn().setCause(e).log("failed to write the flow control objects, retrying");
-        }
-        return false;
+    private void reconcile() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(earliestRunNanos - System.nanoTime());
+        ensure(KnownResources.PRIORITY_LEVELS, StandardFlowControl.priorityLevels());
+        ensure(KnownResources.FLOW_SCHEMAS, StandardFlowControl.flowSchemas());
+        tellOfLevels();
+        earliestRunNanos = System.nanoTime() + LEAST_PAUSE.toNanos();
     }
 
     private void ensure(GroupVersionResource resource, List<ObjectNode> standard) {

@@ -3,6 +3,7 @@ package io.kvorum.apiserver.proxy;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.RequestHead;
+import io.kvorum.model.task.Threads;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -151,7 +152,7 @@ final class UpgradedConnection implements AutoCloseable {
 
     /** Copies bytes in both directions until both end. A half-close is forwarded. */
     void join(Exchange.Duplex caller) throws IOException {
-        Thread fromCaller = Thread.ofVirtual().name("proxy-upstream").start(() -> pumpUpstream(caller));
+        Thread fromCaller = Threads.start("proxy-upstream", () -> pumpUpstream(caller));
         try {
             pump(in, caller.output());
             caller.output().close();

@@ -5,6 +5,7 @@ import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.Frame;
 import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -27,7 +28,7 @@ final class WebSocketLog {
         });
         String protocol = negotiate(WebSocket.offered(exchange.requestHeaders()));
         try (WebSocket socket = WebSocket.accept(exchange, protocol)) {
-            Thread.ofVirtual().name("log-client").start(() -> closeWithClient(socket, log));
+            Threads.start("log-client", () -> closeWithClient(socket, log));
             byte[] buffer = new byte[MESSAGE_BYTES];
             // The first message is empty; clients take it as the sign that the stream is open.
             for (int count = 0; count >= 0; count = log.read(buffer)) {

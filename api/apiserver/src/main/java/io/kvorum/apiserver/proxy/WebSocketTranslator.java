@@ -5,6 +5,7 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.QueryParameters;
 import io.kvorum.http.websocket.Frame;
 import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.model.task.Threads;
 import io.kvorum.spdy.SpdyConnection;
 import io.kvorum.spdy.SpdyStream;
 import io.kvorum.spdy.StreamSink;
@@ -73,7 +74,7 @@ final class WebSocketTranslator {
         if (hasTerminal) {
             towardsKubelet.put(RESIZE, open("resize", StreamSink.none()));
         }
-        Thread listening = Thread.ofVirtual().name("session-input").start(this::listen);
+        Thread listening = Threads.start("session-input", this::listen);
         try {
             for (SpdyStream stream : towardsCaller) {
                 while (!stream.awaitEnd(1, TimeUnit.HOURS)) {

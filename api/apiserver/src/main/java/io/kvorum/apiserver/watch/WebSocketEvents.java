@@ -6,6 +6,7 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.Frame;
 import io.kvorum.http.websocket.WebSocket;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.Threads;
 import io.kvorum.registry.cache.WatchEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class WebSocketEvents implements EventStream {
     private WebSocketEvents(EventWriter writer, WebSocket socket) {
         this.writer = writer;
         this.socket = socket;
-        Thread.ofVirtual().name("watch-goodbye").start(this::awaitGoodbye);
+        Threads.start("watch-goodbye", this::awaitGoodbye);
     }
 
     static WebSocketEvents open(Exchange exchange, EventWriter writer) throws IOException {

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.webhook;
 
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -48,7 +49,7 @@ final class HostLookup {
         }
         FutureTask<List<InetAddress>> answer = new FutureTask<>(() -> List.of(resolver.addresses(host)));
         underWay = new Question(host, answer);
-        Thread.ofPlatform().daemon().name("webhook-host-lookup").start(answer);
+        Threads.startPlatform("webhook-host-lookup", answer);
         return answer;
     }
 

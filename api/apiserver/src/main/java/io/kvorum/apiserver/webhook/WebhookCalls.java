@@ -1,6 +1,7 @@
 package io.kvorum.apiserver.webhook;
 
 import io.kvorum.apiserver.proxy.ServiceBackends;
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -20,8 +21,8 @@ public final class WebhookCalls implements AutoCloseable {
     private final RandomGenerator chance;
     private final Map<WebhookAddress, WebhookClient> clients = new ConcurrentHashMap<>();
     /** Enforces the timeouts of calls. The executor's thread starts with the first call. */
-    private final ScheduledThreadPoolExecutor alarms = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("webhook-deadlines").factory());
+    private final ScheduledThreadPoolExecutor alarms =
+            new ScheduledThreadPoolExecutor(1, Threads.platform("webhook-deadlines"));
 
     /**
      * @param services finds the pods of webhooks in the cluster

@@ -1,18 +1,18 @@
 package io.kvorum.etcdserver.backend;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.MemberId;
+import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the leader on its own thread. Counts leader changes, and cancels require-leader streams after three election timeouts without a
+ * Polls the leader in a background task. Counts leader changes, and cancels require-leader streams after three election timeouts without a
  * leader. Thread-safe.
  */
 public final class LeaderMonitor implements AutoCloseable {
@@ -22,41 +22,40 @@ public final class LeaderMonitor implements AutoCloseable {
     }
 
     private final Supplier<Leadership> leadership;
-    private final Duration every;
+
     private final int timeout;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
     private final AtomicLong changes = new AtomicLong();
+    private @Nullable MemberId lastLeader;
+    private int checksWithoutLeader;
 
     /** @param timeout the number of consecutive checks without a leader to tolerate */
     public LeaderMonitor(Supplier<Leadership> leadership, Duration every, int timeout) {
         this.leadership = leadership;
-        this.every = every;
+
         this.timeout = timeout;
+        this.task = BackgroundTask.named("etcd-leader-monitor")
+                .every(every)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(this::check);
     }
 
     public void start() {
-        Thread.ofVirtual().name("etcd-leader").start(this::look);
+        task.start();
     }
 
-    private void look() {
-        @Nullable MemberId before = null;
-        int without = 0;
-        try {
-            do {
-                MemberId now = leadership.get().leader();
-                if (now != null && !now.equals(before)) {
-                    changes.incrementAndGet();
-                    before = now;
-                }
-                without = now == null ? without + 1 : 0;
-                if (without >= timeout) {
-                    without = 0;
-                    streams.forEach(Stream::cut);
-                }
-            } while (!closed.await(every.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void check() {
+        MemberId leader = leadership.get().leader();
+        if (leader != null && !leader.equals(lastLeader)) {
+            changes.incrementAndGet();
+            lastLeader = leader;
+        }
+        checksWithoutLeader = leader == null ? checksWithoutLeader + 1 : 0;
+        if (checksWithoutLeader >= timeout) {
+            checksWithoutLeader = 0;
+            streams.forEach(Stream::cut);
         }
     }
 
@@ -78,6 +77,6 @@ public final class LeaderMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        task.cancel();
     }
 }

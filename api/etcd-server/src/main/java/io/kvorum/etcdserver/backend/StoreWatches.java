@@ -3,6 +3,7 @@ package io.kvorum.etcdserver.backend;
 import io.kvorum.engine.watch.OpenWatch;
 import io.kvorum.engine.watch.WatchUpdate;
 import io.kvorum.engine.watch.Watches;
+import io.kvorum.model.task.Threads;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchRequest;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 
 /** Watches on any store, each read by its own virtual thread. */
 public final class StoreWatches<T> implements Watches<T> {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     /**
      * The queue limit, small because an update may hold megabytes. When the queue is full, readers block and unread events stay in the
      * store.
@@ -48,7 +49,7 @@ public final class StoreWatches<T> implements Watches<T> {
         private void read() {
             try {
                 while (!isOver) {
-                    var batch = stream.next(LOOK_EVERY);
+                    var batch = stream.next(POLL_INTERVAL);
                     if (batch.isPresent()) {
                         handOver(() -> new WatchUpdate.Happened<>(reader, batch.get()));
                     }
@@ -68,7 +69,7 @@ public final class StoreWatches<T> implements Watches<T> {
             try {
                 boolean isTaken = false;
                 while (!isTaken && !isOver) {
-                    isTaken = waiting.offer(news, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+                    isTaken = waiting.offer(news, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -96,7 +97,7 @@ public final class StoreWatches<T> implements Watches<T> {
             opened.close();
             throw closed();
         }
-        Thread.ofVirtual().name("etcd-store-watch").start(opened::read);
+        Threads.start("etcd-store-watch", opened::read);
         return opened;
     }
 

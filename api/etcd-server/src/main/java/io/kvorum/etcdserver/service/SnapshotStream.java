@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.kvorum.etcdserver.backend.EtcdBackend;
 import io.kvorum.etcdserver.rpc.ErrorTranslator;
 import io.kvorum.etcdserver.rpc.EtcdError;
+import io.kvorum.model.task.Threads;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.SnapshotWriter;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class SnapshotStream {
         Semaphore bell = new Semaphore(0);
         caller.setOnReadyHandler(bell::release);
         caller.setOnCancelHandler(bell::release);
-        Thread.ofVirtual().name("etcd-snapshot").start(() -> {
+        Threads.start("etcd-snapshot", () -> {
             try {
                 run(caller, header, bell);
                 if (!caller.isCancelled()) {

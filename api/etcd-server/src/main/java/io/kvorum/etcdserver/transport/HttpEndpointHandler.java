@@ -1,6 +1,7 @@
 package io.kvorum.etcdserver.transport;
 
 import io.kvorum.etcdserver.monitoring.HttpEndpoints;
+import io.kvorum.model.task.Threads;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -31,7 +32,7 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
         String query = uri.rawQuery();
         String method = request.method().name();
         boolean staysOpen = HttpUtil.isKeepAlive(request);
-        Thread.ofVirtual().name("etcd-page").start(() -> {
+        Threads.start("etcd-page", () -> {
             HttpEndpoints.Page page = made(method, path, query);
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1,

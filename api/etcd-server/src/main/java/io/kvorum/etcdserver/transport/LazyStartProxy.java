@@ -1,5 +1,7 @@
 package io.kvorum.etcdserver.transport;
 
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -12,18 +14,27 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A TCP proxy that starts its backend server when the first client connects. Uses one virtual thread to accept, and two per connection. */
+/** A TCP proxy that starts its backend server when the first client connects. Uses two virtual threads per connection. */
 public final class LazyStartProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LazyStartProxy.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final ServerSocket listener;
+    private final InetSocketAddress address;
     private final Duration timeout;
     private final Supplier<InetSocketAddress> server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final BackgroundTask task = BackgroundTask.named("etcd-lazy-listener")
+            .continuously()
+            .backoff(PAUSE, PAUSE)
+            .expecting(IOException.class)
+            .build(this::accept);
+    private volatile ServerSocket listener;
+    /** True while an open listener cannot accept, for example for lack of file descriptors. */
+    private boolean isAcceptFailing;
 
     private LazyStartProxy(ServerSocket listener, Duration timeout, Supplier<InetSocketAddress> server) {
         this.listener = listener;
+        this.address = (InetSocketAddress) listener.getLocalSocketAddress();
         this.timeout = timeout;
         this.server = server;
     }
@@ -36,16 +47,8 @@ public final class LazyStartProxy implements AutoCloseable {
      */
     public static LazyStartProxy open(InetSocketAddress address, Duration timeout, Supplier<InetSocketAddress> server) {
         try {
-            var listener = new ServerSocket();
-            try {
-                listener.setReuseAddress(true);
-                listener.bind(address);
-            } catch (IOException e) {
-                listener.close();
-                throw e;
-            }
-            var port = new LazyStartProxy(listener, timeout, server);
-            Thread.ofVirtual().name("lazy-listener").start(port::accept);
+            var port = new LazyStartProxy(bind(address), timeout, server);
+            port.task.start();
             return port;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot listen on " + address, e);
@@ -53,24 +56,42 @@ public final class LazyStartProxy implements AutoCloseable {
     }
 
     public InetSocketAddress address() {
-        return (InetSocketAddress) listener.getLocalSocketAddress();
+        return address;
     }
 
-    private void accept() {
+    private static ServerSocket bind(InetSocketAddress address) throws IOException {
+        var listener = new ServerSocket();
         try {
-            while (!listener.isClosed()) {
-                try {
-                    Socket client = listener.accept();
-                    Thread.ofVirtual().name("lazy-listener-in").start(() -> connect(client));
-                } catch (IOException e) {
-                    if (!listener.isClosed()) {
-                        log.atWarn().setCause(e).log("failed to accept a connection");
-                        Thread.sleep(PAUSE); // for example out of file descriptors, which may be temporary
-                    }
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            listener.setReuseAddress(true);
+            listener.bind(address);
+            return listener;
+        } catch (IOException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    private void accept() throws IOException {
+        if (listener.isClosed()) {
+            reopen();
+        }
+        if (!isAcceptFailing) {
+            task.progressed(); // an idle listener must not prolong an earlier failure
+        }
+        try {
+            Socket client = task.idle(listener::accept);
+            isAcceptFailing = false;
+            Threads.start("lazy-listener-in", () -> connect(client));
+        } catch (IOException e) {
+            isAcceptFailing = !listener.isClosed();
+            throw e;
+        }
+    }
+
+    /** Binds the address again, because an interrupt closes the socket on which a virtual thread waits. */
+    private synchronized void reopen() throws IOException {
+        if (!task.isClosed()) {
+            listener = bind(address);
         }
     }
 
@@ -81,7 +102,7 @@ public final class LazyStartProxy implements AutoCloseable {
             // a port probe sends nothing and must not start the server
             client.setSoTimeout((int) timeout.toMillis());
             int first = client.getInputStream().read();
-            if (first < 0 || listener.isClosed()) {
+            if (first < 0 || task.isClosed()) {
                 return;
             }
             client.setSoTimeout(0);
@@ -89,7 +110,7 @@ public final class LazyStartProxy implements AutoCloseable {
             behind.setTcpNoDelay(true);
             behind.connect(server.get());
             behind.getOutputStream().write(first);
-            Thread back = Thread.ofVirtual().name("lazy-listener-out").start(() -> pass(behind, client));
+            Thread back = Threads.start("lazy-listener-out", () -> pass(behind, client));
             pass(client, behind);
             back.join();
         } catch (IOException | RuntimeException e) {
@@ -121,7 +142,8 @@ public final class LazyStartProxy implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        task.cancel();
         try {
             listener.close();
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.kvorum.etcdserver.watch;
 import io.kvorum.engine.watch.WatchUpdate;
 import io.kvorum.engine.watch.Watches;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
@@ -53,7 +54,7 @@ final class WatchSender {
     /** Starts the sender's thread. Called for the first watch. Idempotent. */
     void start() {
         if (isStarted.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("etcd-watch").start(this::send);
+            Threads.start("etcd-watch", this::send);
         }
     }
 

@@ -12,6 +12,7 @@ import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.LazyTimer;
 import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.store.KeyScan;
@@ -61,8 +62,12 @@ public final class WatchCache implements AutoCloseable {
     private long nextBudgetCheckNanos = System.nanoTime();
     private long bytesSinceBudgetCheck;
     private volatile Revision upTo = Revision.ZERO;
-    private volatile boolean isClosed;
-    private volatile @Nullable Thread dispatcher;
+
+    private final BackgroundTask task = BackgroundTask.named("watch-cache")
+            .continuously()
+            .backoff(PAUSE_AFTER_FAILURE, PAUSE_AFTER_FAILURE)
+            .expecting(StoreException.class)
+            .build(this::dispatch);
 
     /** @param fields gives the selectable fields of a resource */
     public WatchCache(Store store, CacheBudget budget, ValueReader values, Function<ResourceType, FieldLabels> fields) {
@@ -75,16 +80,12 @@ public final class WatchCache implements AutoCloseable {
     /** Starts watching the store. */
     public void start() {
         upTo = store.status().revision();
-        dispatcher = Thread.ofVirtual().name("watch-cache").start(this::dispatch);
+        task.start();
     }
 
     @Override
     public void close() {
-        isClosed = true;
-        Thread thread = dispatcher;
-        if (thread != null) {
-            thread.interrupt();
-        }
+        task.cancel();
         caches.values().forEach(ResourceCache::close);
     }
 
@@ -263,7 +264,7 @@ public final class WatchCache implements AutoCloseable {
 
     /** Loads all objects under the prefix. Concurrent callers share one load. */
     private void load(ResourceCache cache) {
-        if (isClosed) {
+        if (task.isClosed()) {
             throw ApiException.unavailable("the server is shutting down", 1);
         }
         cache.loadOnce(LOAD_LIMIT, () -> {
@@ -299,30 +300,19 @@ public final class WatchCache implements AutoCloseable {
         index.put(object);
     }
 
-    private void dispatch() {
-        while (!isClosed) {
-            try (WatchStream stream = store.watch(new WatchRequest(KeyRange.all(), upTo.next(), false))) {
-                follow(stream);
-            } catch (StoreException.Compacted e) {
-                LOG.atWarn().addKeyValue("reached", upTo).log("watch cache fell behind compaction, reloading");
-                beginAgain();
-            } catch (StoreException.Stopped e) {
-                isClosed = true;
-                caches.values().forEach(ResourceCache::close);
-            } catch (StoreException e) {
-                LOG.atWarn().setCause(e).log("datastore watch failed, retrying");
-                pause();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            } catch (RuntimeException e) {
-                LOG.atError()
-                        .setCause(e)
-                        .addKeyValue("reached", upTo)
-                        .log("watch cache failed to apply a change, reloading");
-                beginAgain();
-                pause();
+    private void dispatch() throws InterruptedException {
+        try (WatchStream stream = store.watch(new WatchRequest(KeyRange.all(), upTo.next(), false))) {
+            follow(stream);
+        } catch (StoreException.Compacted e) {
+            LOG.atWarn().addKeyValue("revision", upTo).log("watch cache fell behind compaction, reloading");
+            beginAgain();
+        } catch (StoreException.Stopped e) {
+            close();
+        } catch (RuntimeException | Error e) {
+            if (!(e instanceof StoreException)) {
+                beginAgain(); // a change may be applied in part
             }
+            throw e;
         }
     }
 
@@ -331,22 +321,15 @@ public final class WatchCache implements AutoCloseable {
         progress(store.status().revision());
     }
 
-    private void pause() {
-        try {
-            Thread.sleep(PAUSE_AFTER_FAILURE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void follow(WatchStream stream) throws InterruptedException {
-        while (!isClosed) {
-            Optional<WatchBatch> batch = stream.next(TIMEOUT);
+        while (!task.isClosed()) {
+            Optional<WatchBatch> batch = task.idle(() -> stream.next(TIMEOUT));
             if (batch.isPresent()) {
                 hand(batch.get().events());
                 keepBudgets(batch.get().events());
                 progress(batch.get().upTo());
             }
+            task.progressed();
         }
     }
 

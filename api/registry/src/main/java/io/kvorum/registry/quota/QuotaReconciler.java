@@ -1,21 +1,19 @@
 package io.kvorum.registry.quota;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.request.ObjectPath;
 import io.kvorum.registry.storage.StoreFailures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Keeps the status of ResourceQuotas current. Recalculates a namespace soon after a local write reduces usage, and all namespaces
- * periodically. Runs on one virtual thread. Thread-safe; start and close it once.
+ * periodically. Thread-safe; start and close it once.
  */
 public final class QuotaReconciler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuotaReconciler.class);
@@ -25,16 +23,18 @@ public final class QuotaReconciler implements AutoCloseable {
 
     private final ResourceQuotas quotas;
     private final Set<String> outdated = ConcurrentHashMap.newKeySet();
-    private final Semaphore news = new Semaphore(0);
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = Thread.ofVirtual().name("resource-quotas").unstarted(this::run);
+    private long allDueNanos = System.nanoTime() + ALL_EVERY.toNanos();
+    private final BackgroundTask task = BackgroundTask.named("resource-quotas")
+            .every(this::untilAllDue)
+            .expecting(ApiException.class)
+            .build(this::recountOutdated);
 
     public QuotaReconciler(ResourceQuotas quotas) {
         this.quotas = quotas;
     }
 
     public void start() {
-        thread.start();
+        task.start();
     }
 
     public void created(ObjectPath path) {
@@ -57,52 +57,54 @@ public final class QuotaReconciler implements AutoCloseable {
 
     private void add(String namespace) {
         if (outdated.add(namespace)) {
-            news.release();
+            task.wake();
         }
     }
 
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
+        task.cancel();
     }
 
-    private void run() {
-        try {
-            while (closed.getCount() > 0) {
-                boolean hasNews = news.tryAcquire(ALL_EVERY.toMillis(), TimeUnit.MILLISECONDS);
-                if (!hasNews) {
-                    recount(Set.copyOf(quotas.namespaces()));
-                } else if (!closed.await(TOGETHER.toMillis(), TimeUnit.MILLISECONDS)) {
-                    news.drainPermits();
-                    Set<String> chosen = Set.copyOf(outdated);
-                    outdated.removeAll(chosen);
-                    recount(chosen);
-                }
+    private Duration untilAllDue() {
+        return Duration.ofNanos(allDueNanos - System.nanoTime());
+    }
+
+    private void recountOutdated() throws InterruptedException {
+        if (!outdated.isEmpty()) {
+            Thread.sleep(TOGETHER);
+        }
+        if (!untilAllDue().isPositive()) {
+            outdated.addAll(StoreFailures.translated(quotas::namespaces));
+            allDueNanos = System.nanoTime() + ALL_EVERY.toNanos();
+        }
+        for (String namespace : Set.copyOf(outdated)) {
+            if (task.isClosed()) {
+                return;
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            outdated.remove(namespace);
+            recount(namespace);
+            task.progressed();
         }
     }
 
-    private void recount(Set<String> namespaces) {
-        for (String namespace : namespaces) {
-            try {
-                StoreFailures.translated(() -> {
-                    quotas.recount(namespace);
-                    return namespace;
-                });
-            } catch (ApiException e) {
-                log.atDebug()
-                        .addKeyValue("namespace", namespace)
-                        .addKeyValue("reason", e.getMessage())
-                        .log("postponing the recalculation of resource quota usage");
-            } catch (RuntimeException e) {
-                log.atWarn()
-                        .setCause(e)
-                        .addKeyValue("namespace", namespace)
-                        .log("failed to recalculate resource quota usage");
-            }
+    /** A namespace that fails is recalculated with all others, at the next interval. */
+    private void recount(String namespace) {
+        try {
+            StoreFailures.translated(() -> {
+                quotas.recount(namespace);
+                return namespace;
+            });
+        } catch (ApiException e) {
+            log.atDebug()
+                    .addKeyValue("namespace", namespace)
+                    .addKeyValue("reason", e.getMessage())
+                    .log("postponing the recalculation of resource quota usage");
+        } catch (RuntimeException e) {
+            log.atWarn()
+                    .setCause(e)
+                    .addKeyValue("namespace", namespace)
+                    .log("failed to recalculate resource quota usage");
         }
     }
 }

@@ -6,17 +6,16 @@ import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.extension.PolicyTypeCheck;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.ObjectPath;
 import io.kvorum.registry.request.WriteOptions;
 import io.kvorum.registry.request.WriteScope;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,10 +32,10 @@ public final class PolicyTypeChecks implements AutoCloseable {
     private final Registry registry;
     private final ClusterObjects objects;
     private final Map<String, ObjectNode> unchecked = new TreeMap<>();
-    /** Signals that something changed, so a capacity of one is enough. */
-    private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
-
-    private final Thread worker = Thread.ofVirtual().name("policy-type-checks").unstarted(this::run);
+    private boolean isRetryNeeded;
+    private final BackgroundTask task = BackgroundTask.named("policy-type-checks")
+            .every(() -> isRetryNeeded ? RETRY : ChronoUnit.FOREVER.getDuration())
+            .build(this::checkAll);
     private ClusterObjects.@Nullable Following following;
 
     public PolicyTypeChecks(Registry registry, ClusterObjects objects) {
@@ -46,7 +45,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
 
     public void start() {
         following = objects.follow(KnownResources.VALIDATING_POLICIES, new Keeper());
-        worker.start();
+        task.start();
     }
 
     @Override
@@ -54,50 +53,35 @@ public final class PolicyTypeChecks implements AutoCloseable {
         if (following != null) {
             following.close();
         }
-        worker.interrupt();
+        task.cancel();
     }
 
     private static boolean isChecked(ObjectNode policy) {
         return Tree.number(policy, "status", "observedGeneration") >= Tree.number(policy, "metadata", "generation");
     }
 
-    private void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                if (checkAll()) {
-                    changes.take();
-                } else {
-                    changes.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
-                }
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** @return false if a retry is needed */
-    private boolean checkAll() {
+    private void checkAll() {
         List<ObjectNode> policies;
         synchronized (unchecked) {
             policies = List.copyOf(unchecked.values());
         }
-        boolean isDone = true;
+        isRetryNeeded = false;
         for (ObjectNode policy : policies) {
             try {
                 write(policy);
-                synchronized (unchecked) {
-                    unchecked.remove(Fields.name(policy), policy);
-                }
             } catch (ApiException e) {
-                isDone &= e.status().code() == 404;
-            } catch (RuntimeException e) {
+                isRetryNeeded |= e.status().code() != 404;
+                continue;
+            } catch (RuntimeException e) { // top-level handler for one policy, which is skipped until it changes
                 log.atWarn()
                         .setCause(e)
                         .addKeyValue("policy", Fields.name(policy))
                         .log("failed to type-check the expressions of a policy");
             }
+            synchronized (unchecked) {
+                unchecked.remove(Fields.name(policy), policy);
+            }
         }
-        return isDone;
     }
 
     private void write(ObjectNode policy) {
@@ -142,7 +126,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
                     unchecked.put(Fields.name(policy), policy);
                 }
             }
-            changes.offer(true);
+            task.wake();
         }
 
         @Override

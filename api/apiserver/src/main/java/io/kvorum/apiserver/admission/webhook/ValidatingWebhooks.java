@@ -7,6 +7,7 @@ import io.kvorum.apiserver.admission.dynamic.RequestVersions;
 import io.kvorum.apiserver.admission.request.AdmissionPlugin;
 import io.kvorum.apiserver.admission.request.AdmissionRequest;
 import io.kvorum.kinds.Kinds;
+import io.kvorum.model.task.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +68,7 @@ final class ValidatingWebhooks implements AdmissionPlugin {
                         : List.of(questions.getFirst().call());
             }
             List<WebhookResult> outcomes = new ArrayList<>();
-            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("validating-webhook"))) {
                 for (Future<WebhookResult> each : threads.invokeAll(questions)) {
                     outcomes.add(each.get());
                 }

@@ -3,6 +3,7 @@ package io.kvorum.apiserver.authn.external;
 import io.kvorum.apiserver.authn.TokenAuthenticator;
 import io.kvorum.apiserver.authn.TokenResult;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.token.JsonWebKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +12,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +25,20 @@ final class ConfigFileAuthenticator implements TokenAuthenticator {
 
     private final Path file;
     private final InstantSource clock;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundTask task;
+    private Optional<String> knownText;
     private volatile List<OidcAuthenticator> issuers;
 
-    private ConfigFileAuthenticator(Path file, List<OpenIdIssuer> issuers, InstantSource clock) {
+    private ConfigFileAuthenticator(Path file, List<OpenIdIssuer> issuers, InstantSource clock, Duration every) {
         this.file = file;
         this.clock = clock;
         this.issuers =
                 issuers.stream().map(each -> OidcAuthenticator.of(each, clock)).toList();
+        this.knownText = text();
+        this.task = BackgroundTask.named("authentication-config")
+                .after(every)
+                .every(every)
+                .build(this::reloadIfChanged);
     }
 
     /** @param issuers the issuers currently in the file */
@@ -42,26 +47,17 @@ final class ConfigFileAuthenticator implements TokenAuthenticator {
     }
 
     static ConfigFileAuthenticator follow(Path file, List<OpenIdIssuer> issuers, InstantSource clock, Duration every) {
-        ConfigFileAuthenticator following = new ConfigFileAuthenticator(file, issuers, clock);
-        Optional<String> text = following.text();
-        Thread.ofVirtual().name("authentication-config").start(() -> following.run(text, every));
+        ConfigFileAuthenticator following = new ConfigFileAuthenticator(file, issuers, clock, every);
+        following.task.start();
         return following;
     }
 
-    private void run(Optional<String> first, Duration every) {
-        Optional<String> known = first;
-        try {
-            while (!closed.await(every.toMillis(), TimeUnit.MILLISECONDS)) {
-                Optional<String> now = text();
-                if (now.isPresent() && !now.equals(known)) {
-                    known = now;
-                    readAgain();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void reloadIfChanged() {
+        Optional<String> text = text();
+        if (text.isPresent() && !text.equals(knownText)) {
+            knownText = text;
+            readAgain();
         }
-        issuers.forEach(OidcAuthenticator::close);
     }
 
     private Optional<String> text() {
@@ -104,6 +100,7 @@ final class ConfigFileAuthenticator implements TokenAuthenticator {
 
     @Override
     public void close() {
-        closed.countDown();
+        task.close();
+        issuers.forEach(OidcAuthenticator::close);
     }
 }

@@ -1,20 +1,17 @@
 package io.kvorum.apiserver.authn.external;
 
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.token.JsonWebKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * The signing keys of one issuer. A separate thread fetches the keys: at startup until a fetch succeeds, then hourly, and when a token
+ * The signing keys of one issuer. A background task fetches the keys: at startup until a fetch succeeds, then hourly, and when a token
  * matches no key. Thread-safe; start and close it once.
  */
 final class IssuerKeys implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
     private static final Duration EVERY = Duration.ofHours(1);
     private static final Duration RETRY = Duration.ofSeconds(10);
     /** Limits the fetches that tokens with unknown key IDs can cause. */
@@ -28,11 +25,12 @@ final class IssuerKeys implements AutoCloseable {
         JsonWebKeys fetch() throws IOException, InterruptedException;
     }
 
-    private final String issuer;
     private final Source source;
-    private final Thread thread;
-    /** Used only by the fetching thread. */
+    private final BackgroundTask task;
+    /** Used only by the task, like {@link #dueNanos}. */
     private boolean isFailing;
+
+    private long dueNanos = System.nanoTime();
 
     private @Nullable JsonWebKeys keys;
     private long begun;
@@ -43,13 +41,18 @@ final class IssuerKeys implements AutoCloseable {
     /** @param known the keys to use until the first fetch succeeds */
     IssuerKeys(String issuer, Optional<JsonWebKeys> known, Source source) {
         this.keys = known.orElse(null);
-        this.issuer = issuer;
+
         this.source = source;
-        this.thread = Thread.ofVirtual().name("keys-of-" + issuer).unstarted(this::run);
+        this.task = BackgroundTask.named("token-issuer-keys")
+                .subject(issuer)
+                .every(LEAST_PAUSE)
+                .backoff(LEAST_PAUSE, LEAST_PAUSE)
+                .expecting(IOException.class)
+                .build(this::fetchWhenDue);
     }
 
     void start() {
-        thread.start();
+        task.start();
     }
 
     /** Returns the current keys without blocking; empty until a fetch has succeeded. */
@@ -84,55 +87,40 @@ final class IssuerKeys implements AutoCloseable {
         return Duration.ofNanos(nanoTime - System.nanoTime()).toMillis();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                begin();
-                boolean isAnswered = fetch();
-                Thread.sleep(LEAST_PAUSE);
-                rest(isAnswered ? EVERY : RETRY);
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+    private void fetchWhenDue() throws IOException, InterruptedException {
+        if (!isFailing && known().isPresent()) {
+            task.progressed(); // an hour of waiting must not prolong an earlier failure
         }
-    }
-
-    private synchronized void begin() {
-        isAsked = false;
-        begun++;
-    }
-
-    private boolean fetch() throws InterruptedException {
+        long number = task.idle(this::awaitDue);
         JsonWebKeys fetched = null;
         try {
             fetched = source.fetch();
-        } catch (IOException | RuntimeException e) {
-            log.atLevel(isFailing ? Level.DEBUG : Level.WARN)
-                    .addKeyValue("issuer", issuer)
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to fetch the keys of a token issuer, retrying");
+        } catch (RuntimeException e) { // the documents of an issuer must not make this server unhealthy
+            throw new IOException(e.toString(), e);
+        } finally {
+            isFailing = fetched == null;
+            dueNanos = System.nanoTime() + (isFailing ? RETRY : EVERY).toNanos();
+            end(number, fetched);
         }
-        if (isFailing && fetched != null) {
-            log.atInfo().addKeyValue("issuer", issuer).log("fetched the keys of a token issuer");
-        }
-        isFailing = fetched == null;
-        synchronized (this) {
-            keys = fetched == null ? keys : fetched;
-            ended = begun;
-            notifyAll();
-        }
-        return fetched != null;
     }
 
-    private synchronized void rest(Duration most) throws InterruptedException {
-        long deadline = System.nanoTime() + most.toNanos();
-        for (long left = most.toMillis(); !isAsked && left > 0; left = millisUntil(deadline)) {
+    /** Waits until a fetch is due or requested, and returns its number. A request also ends the wait after a failure. */
+    private synchronized long awaitDue() throws InterruptedException {
+        for (long left = millisUntil(dueNanos); !isAsked && left > 0; left = millisUntil(dueNanos)) {
             wait(left);
         }
+        isAsked = false;
+        return ++begun;
+    }
+
+    private synchronized void end(long number, @Nullable JsonWebKeys fetched) {
+        keys = fetched == null ? keys : fetched;
+        ended = number;
+        notifyAll();
     }
 
     @Override
     public void close() {
-        thread.interrupt();
+        task.cancel();
     }
 }

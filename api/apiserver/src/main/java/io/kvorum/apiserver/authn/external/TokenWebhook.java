@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -41,6 +42,7 @@ final class TokenWebhook implements TokenAuthenticator {
     private final Settings settings;
     private final InstantSource clock;
     private final JsonCalls calls;
+    private final AtomicBoolean isFailing = new AtomicBoolean();
     private final Semaphore places = new Semaphore(MAX_CALLS);
     /** The cached webhook responses, keyed by the token's digest so that tokens are not retained. */
     private final ExpiringCache<String, TokenResult> answers;
@@ -62,9 +64,14 @@ final class TokenWebhook implements TokenAuthenticator {
         try {
             TokenResult answer = read(ask(token, audiences), audiences);
             answers.keep(key, answer, clock.instant().plus(settings.memory()));
+            if (isFailing.compareAndSet(true, false)) {
+                log.atInfo().log("the token webhook responds again");
+            }
             return Optional.of(answer);
         } catch (IOException e) {
-            log.atWarn().addKeyValue("reason", e.getMessage()).log("failed to call the token webhook");
+            (isFailing.compareAndSet(false, true) ? log.atWarn() : log.atDebug())
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to call the token webhook");
             return Optional.of(new TokenResult.Rejected(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
