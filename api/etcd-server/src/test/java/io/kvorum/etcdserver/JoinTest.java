@@ -122,13 +122,13 @@ class JoinTest {
                         .answer()
                         .count())
                 .isEqualTo(1);
-        assertThat(second.upkeep().hashHistory(Revision.ZERO).hash())
-                .isEqualTo(first.upkeep().hashHistory(Revision.ZERO).hash());
+        assertThat(second.maintenance().hashHistory(Revision.ZERO).hash())
+                .isEqualTo(first.maintenance().hashHistory(Revision.ZERO).hash());
         assertThat(first.members().all())
                 .extracting(ClusterMember::name, ClusterMember::isLearner)
                 .contains(org.assertj.core.groups.Tuple.tuple("two", false));
         assertThat(first.checkHistories()).isEmpty();
-        assertThat(first.upkeep().alarms()).isEmpty();
+        assertThat(first.maintenance().alarms()).isEmpty();
     }
 
     @Test

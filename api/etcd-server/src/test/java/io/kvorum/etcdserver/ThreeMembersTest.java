@@ -117,7 +117,7 @@ class ThreeMembersTest {
                 == 3);
         await(() -> members.stream().map(this::hash).distinct().count() == 1);
 
-        String target = one.store().upkeep().self().toString();
+        String target = one.store().maintenance().self().toString();
         assertThat(run(one, "move-leader", target)).contains("no leader endpoint");
         assertThat(leader.etcdctl(List.of("move-leader", target), "", LIMIT)).contains("Leadership transferred");
         await(() -> one.store().leadership().isSelf());

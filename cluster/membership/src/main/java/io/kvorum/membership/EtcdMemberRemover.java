@@ -20,7 +20,7 @@ record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure
             return true;
         }
         MemberId id = member.get().id();
-        if (id.equals(store.upkeep().self())) {
+        if (id.equals(store.maintenance().self())) {
             return !isHandedOn(id, node);
         }
         store.members().remove(id);
@@ -43,7 +43,7 @@ record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure
             LOG.atWarn().addKeyValue("node", node).addKeyValue("member", self).log("not removing the only etcd member");
             return false;
         }
-        store.upkeep().moveLeader(next.get().id());
+        store.maintenance().moveLeader(next.get().id());
         return true;
     }
 }

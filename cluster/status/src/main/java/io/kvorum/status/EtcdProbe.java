@@ -57,7 +57,7 @@ public final class EtcdProbe implements DatastoreProbe {
 
     /** Converts an etcd member. A member that has not started has no name, and no vote yet. */
     private Member member(ClusterMember member, boolean isLeader) {
-        boolean isSelf = member.id().equals(store.upkeep().self());
+        boolean isSelf = member.id().equals(store.maintenance().self());
         String address = member.peerUrls().stream()
                 .findFirst()
                 .map(url -> URI.create(url).getHost())
@@ -74,12 +74,13 @@ public final class EtcdProbe implements DatastoreProbe {
 
     @Override
     public Usage usage() {
-        List<String> alarms = store.upkeep().alarms().stream()
+        List<String> alarms = store.maintenance().alarms().stream()
                 .map(Alarm::kind)
                 .distinct()
                 .flatMap(kind -> message(kind).stream())
                 .toList();
-        return new Usage(store.memberStatus().sizeInUseBytes(), store.upkeep().quotaBytes(), alarms);
+        return new Usage(
+                store.memberStatus().sizeInUseBytes(), store.maintenance().quotaBytes(), alarms);
     }
 
     private static Optional<String> message(Alarm.Kind alarm) {

@@ -403,7 +403,7 @@ public final class EmbeddedStore implements Store {
         return clusterVersion;
     }
 
-    public Maintenance upkeep() {
+    public Maintenance maintenance() {
         return maintenance;
     }
 

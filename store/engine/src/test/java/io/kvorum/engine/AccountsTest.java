@@ -90,7 +90,7 @@ class AccountsTest {
         AuthCheck before = new AuthCheck(accounts.state().revision());
         change(new AuthChange.AddRole("r"), before);
         Alarm alarm = new Alarm(9, Alarm.Kind.NO_SPACE);
-        Maintenance upkeep = script.store().upkeep();
+        Maintenance upkeep = script.store().maintenance();
 
         rejects(() -> script.store().compact(new Revision(2), before), AuthProblem.OLD_REVISION);
         rejects(() -> upkeep.raise(alarm, before), AuthProblem.OLD_REVISION);

@@ -39,7 +39,7 @@ class CorruptionCheckTest {
         try (TestStore script = written()) {
             Answers others = new Answers().with(SECOND, script, 0).with(THIRD, script, 0);
             assertThat(check(script, others)).isEmpty();
-            assertThat(script.store().upkeep().alarms()).isEmpty();
+            assertThat(script.store().maintenance().alarms()).isEmpty();
         }
     }
 
@@ -48,7 +48,7 @@ class CorruptionCheckTest {
         try (TestStore script = written()) {
             Answers others = new Answers().with(SECOND, script, 1).with(THIRD, script, 0);
             assertThat(check(script, others)).containsExactly(SECOND);
-            assertThat(script.store().upkeep().alarms()).containsExactly(new Alarm(2, Alarm.Kind.CORRUPT));
+            assertThat(script.store().maintenance().alarms()).containsExactly(new Alarm(2, Alarm.Kind.CORRUPT));
             assertThatThrownBy(() -> script.get("a")).isInstanceOf(StoreException.Corrupt.class);
         }
     }
@@ -86,7 +86,7 @@ class CorruptionCheckTest {
     }
 
     private static List<MemberId> check(TestStore script, Answers others) {
-        try (CorruptionCheck check = new CorruptionCheck(others, script.store().upkeep(), String::valueOf)) {
+        try (CorruptionCheck check = new CorruptionCheck(others, script.store().maintenance(), String::valueOf)) {
             return check.check();
         }
     }
@@ -98,7 +98,8 @@ class CorruptionCheckTest {
 
         Answers with(MemberId member, TestStore script, int change) {
             hashes.put(
-                    member, script.store().upkeep().hashHistory(Revision.ZERO).hash() + change);
+                    member,
+                    script.store().maintenance().hashHistory(Revision.ZERO).hash() + change);
             return this;
         }
 

@@ -32,7 +32,7 @@ class DamagedStoreTest {
         try (TestStore script = TestStore.in(directory)) {
             script.put("damaged", VALUE);
             script.put("whole", "another");
-            script.store().upkeep().hashEverything(); // flushes everything
+            script.store().maintenance().hashEverything(); // flushes everything
             flip(VALUE);
 
             assertThatThrownBy(() -> script.get("damaged")).isInstanceOf(StoreException.Stopped.class);
@@ -94,7 +94,7 @@ class DamagedStoreTest {
             TestStore script = TestStore.of(store);
             script.put("damaged", VALUE);
             script.put("whole", "another");
-            store.upkeep().hashEverything();
+            store.maintenance().hashEverything();
             flip(VALUE);
 
             assertThatThrownBy(() -> log.saveSnapshot(copy)).isInstanceOf(BackendException.Corrupt.class);

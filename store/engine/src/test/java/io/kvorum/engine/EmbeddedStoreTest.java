@@ -39,7 +39,7 @@ class EmbeddedStoreTest {
 
             awaitNotFull(script);
             assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(StoreException.Full.class);
-            script.store().upkeep().alarms().forEach(script.store().upkeep()::end);
+            script.store().maintenance().alarms().forEach(script.store().maintenance()::end);
             assertThat(script.put("a", "2")).isNotNull();
         }
     }

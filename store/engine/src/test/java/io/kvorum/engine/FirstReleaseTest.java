@@ -44,7 +44,7 @@ class FirstReleaseTest {
                     .txn(StoreCalls.txn(
                             new Operation.Put(Key.of("leased"), Bytes.utf8("1"), LEASE, false, false, false)));
             script.store().compactPhysically(new Revision(3));
-            script.store().upkeep().raise(new Alarm(9, Alarm.Kind.NO_SPACE));
+            script.store().maintenance().raise(new Alarm(9, Alarm.Kind.NO_SPACE));
             script.store().members().describeSelf("one", List.of("https://10.0.0.1:2380"), List.of());
             Accounts accounts = script.store().accounts();
             for (AuthChange change : List.of(
@@ -76,7 +76,7 @@ class FirstReleaseTest {
             assertThat(script.get("gone", new Revision(4))).contains("1");
             assertThat(script.get("large")).contains(LARGE);
             assertThat(script.store().leases().state(LEASE).keys()).containsExactly(Key.of("leased"));
-            assertThat(script.store().upkeep().alarms()).containsExactly(new Alarm(9, Alarm.Kind.NO_SPACE));
+            assertThat(script.store().maintenance().alarms()).containsExactly(new Alarm(9, Alarm.Kind.NO_SPACE));
             assertThat(script.store().accounts().state().roles().get("reader").permissions())
                     .hasSize(1);
             assertThat(script.store()
@@ -84,7 +84,7 @@ class FirstReleaseTest {
                             .authenticate(AuthState.ROOT, "secret")
                             .text())
                     .isNotEmpty();
-            script.store().upkeep().end(new Alarm(9, Alarm.Kind.NO_SPACE));
+            script.store().maintenance().end(new Alarm(9, Alarm.Kind.NO_SPACE));
             assertThat(script.put("a", "3")).isEqualTo(new Revision(8));
         }
     }

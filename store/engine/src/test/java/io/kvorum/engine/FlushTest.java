@@ -148,11 +148,11 @@ class FlushTest {
                 }
             }
             before = state(script);
-            hash = script.store().upkeep().hashHistory(Revision.ZERO).hash();
+            hash = script.store().maintenance().hashHistory(Revision.ZERO).hash();
         }
         try (TestStore script = open("a")) {
             assertThat(state(script)).isEqualTo(before);
-            assertThat(script.store().upkeep().hashHistory(Revision.ZERO).hash())
+            assertThat(script.store().maintenance().hashHistory(Revision.ZERO).hash())
                     .isEqualTo(hash);
         }
     }

@@ -32,14 +32,14 @@ class InapplicableEntryTest {
     void entryThatNoMemberCanApplyIsRejectedAndTheStoreContinues() {
         try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
-            assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
+            assertThatThrownBy(() -> script.store().maintenance().raise(IMPOSSIBLE))
                     .isInstanceOf(StoreException.Invalid.class)
                     .hasMessageContaining("made no change");
 
             assertThat(script.put("a", "2")).isEqualTo(new Revision(3));
-            script.store().upkeep().hashEverything(); // flushes everything
+            script.store().maintenance().hashEverything(); // flushes everything
             assertThat(script.store().stopReason()).isEmpty();
-            assertThat(script.store().upkeep().alarms()).isEmpty();
+            assertThat(script.store().maintenance().alarms()).isEmpty();
         }
     }
 
@@ -55,7 +55,7 @@ class InapplicableEntryTest {
                 int proposed = calls.size();
                 CommitTest.await(() -> log.held() == proposed);
                 if (i == 9) {
-                    calls.add(callers.submit(() -> script.store().upkeep().raise(IMPOSSIBLE)));
+                    calls.add(callers.submit(() -> script.store().maintenance().raise(IMPOSSIBLE)));
                     CommitTest.await(() -> log.held() == proposed + 1);
                 }
             }
@@ -86,7 +86,7 @@ class InapplicableEntryTest {
         Revision reached;
         try (TestStore script = open()) {
             script.put("a", "1");
-            assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
+            assertThatThrownBy(() -> script.store().maintenance().raise(IMPOSSIBLE))
                     .isInstanceOf(StoreException.Invalid.class);
             reached = script.put("b", "1");
         }

@@ -36,7 +36,7 @@ class LongNamesTest {
                     script,
                     new AuthChange.GrantPermission(LONGER, new Permission(Permission.Kind.READ, key, Bytes.EMPTY)));
             change(script, new AuthChange.DeleteRole(LONGEST));
-            script.store().upkeep().hashEverything(); // flushes everything
+            script.store().maintenance().hashEverything(); // flushes everything
             script.put("a", "1");
         }
         try (TestStore script = open()) {
@@ -54,7 +54,7 @@ class LongNamesTest {
         Directories.delete(directory.resolve("db"));
 
         try (TestStore script = open()) {
-            script.store().upkeep().hashEverything();
+            script.store().maintenance().hashEverything();
             script.put("a", "1");
             assertThat(script.store().accounts().state().roles()).containsOnlyKeys(LONGER);
         }

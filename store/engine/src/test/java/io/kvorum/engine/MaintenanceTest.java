@@ -29,7 +29,7 @@ class MaintenanceTest {
             for (int i = 0; i < 400; i++) {
                 script.put("big", "x".repeat(50_000) + i);
             }
-            script.store().upkeep().defragment(); // flushes everything first
+            script.store().maintenance().defragment(); // flushes everything first
             script.store().compactPhysically(script.store().status().revision());
             script.put("mark", "1");
             long before = script.store().memberStatus().sizeBytes();
@@ -42,14 +42,18 @@ class MaintenanceTest {
                 }
             });
 
-            int hash = script.store().upkeep().hashHistory(new Revision(402)).hash();
-            script.store().upkeep().defragment();
-            script.store().upkeep().defragment();
+            int hash =
+                    script.store().maintenance().hashHistory(new Revision(402)).hash();
+            script.store().maintenance().defragment();
+            script.store().maintenance().defragment();
             ends.set(true);
             writer.join();
 
             assertThat(script.store().memberStatus().sizeBytes()).isLessThan(before / 4);
-            assertThat(script.store().upkeep().hashHistory(new Revision(402)).hash())
+            assertThat(script.store()
+                            .maintenance()
+                            .hashHistory(new Revision(402))
+                            .hash())
                     .isEqualTo(hash);
             script.restart();
             assertThat(script.keys("key-")).hasSize(written.get());
@@ -63,12 +67,12 @@ class MaintenanceTest {
         try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
             StateSnapshot saving = script.store().freeze();
-            assertThatThrownBy(() -> script.store().upkeep().defragment(Duration.ofMillis(50)))
+            assertThatThrownBy(() -> script.store().maintenance().defragment(Duration.ofMillis(50)))
                     .isInstanceOf(StoreException.Occupied.class)
                     .hasMessageContaining("snapshot");
             script.put("a", "2");
             Thread waiting =
-                    Thread.ofVirtual().start(() -> script.store().upkeep().defragment());
+                    Thread.ofVirtual().start(() -> script.store().maintenance().defragment());
             assertThat(waiting.join(Duration.ofMillis(50))).isFalse();
 
             saving.close();
@@ -85,15 +89,15 @@ class MaintenanceTest {
         Alarm alarm = new Alarm(9, Alarm.Kind.NO_SPACE);
         try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
-            script.store().upkeep().raise(alarm);
+            script.store().maintenance().raise(alarm);
             script.restart();
 
-            assertThat(script.store().upkeep().alarms()).containsExactly(alarm);
+            assertThat(script.store().maintenance().alarms()).containsExactly(alarm);
             assertThatThrownBy(() -> script.put("a", "2")).isInstanceOf(StoreException.Full.class);
             script.delete("a");
-            script.store().upkeep().end(alarm);
+            script.store().maintenance().end(alarm);
             script.put("a", "3");
-            script.store().upkeep().raise(new Alarm(9, Alarm.Kind.CORRUPT));
+            script.store().maintenance().raise(new Alarm(9, Alarm.Kind.CORRUPT));
             assertThatThrownBy(() -> script.get("a")).isInstanceOf(StoreException.Corrupt.class);
             assertThatThrownBy(() -> script.delete("a")).isInstanceOf(StoreException.Corrupt.class);
         }
@@ -108,22 +112,22 @@ class MaintenanceTest {
             script.put(
                     "larger",
                     "x".repeat(1_300_000)); // admitted like a write through another member that was below its quota
-            CommitTest.await(() -> script.store().upkeep().alarms().contains(alarm));
+            CommitTest.await(() -> script.store().maintenance().alarms().contains(alarm));
             script.restart();
-            assertThat(script.store().upkeep().alarms()).containsExactly(alarm);
+            assertThat(script.store().maintenance().alarms()).containsExactly(alarm);
             assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(StoreException.Full.class);
 
-            script.store().upkeep().end(alarm);
+            script.store().maintenance().end(alarm);
             assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(StoreException.Full.class);
-            assertThat(script.store().upkeep().alarms()).containsExactly(alarm);
+            assertThat(script.store().maintenance().alarms()).containsExactly(alarm);
 
             script.delete("large");
             script.delete("larger");
             script.store().compactPhysically(script.store().status().revision());
-            script.store().upkeep().defragment();
-            script.store().upkeep().end(alarm);
+            script.store().maintenance().defragment();
+            script.store().maintenance().end(alarm);
             script.put("a", "1");
-            assertThat(script.store().upkeep().alarms()).isEmpty();
+            assertThat(script.store().maintenance().alarms()).isEmpty();
         }
     }
 
@@ -149,8 +153,9 @@ class MaintenanceTest {
             script.put("a", "3");
             script.store().compactPhysically(compacted);
 
-            assertThat(script.store().upkeep().hashHistory(compacted).upTo()).isEqualTo(compacted);
-            assertThatThrownBy(() -> script.store().upkeep().hashHistory(new Revision(2)))
+            assertThat(script.store().maintenance().hashHistory(compacted).upTo())
+                    .isEqualTo(compacted);
+            assertThatThrownBy(() -> script.store().maintenance().hashHistory(new Revision(2)))
                     .isInstanceOf(StoreException.Compacted.class);
         }
     }
@@ -163,7 +168,7 @@ class MaintenanceTest {
             script.put("a", "1");
             script.store().compactPhysically(script.delete("a"));
 
-            assertThat(script.store().upkeep().hashHistory(Revision.ZERO).hash())
+            assertThat(script.store().maintenance().hashHistory(Revision.ZERO).hash())
                     .isEqualTo((int) nothing.getValue());
         }
     }

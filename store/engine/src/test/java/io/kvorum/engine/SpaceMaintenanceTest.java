@@ -22,7 +22,7 @@ class SpaceMaintenanceTest {
             script.put("big", "x".repeat(1_200_000));
             assertThatThrownBy(() -> script.put("a", "1")).isInstanceOf(StoreException.Full.class);
             script.store().spaceMaintenance().check();
-            assertThat(script.store().upkeep().alarms()).isNotEmpty();
+            assertThat(script.store().maintenance().alarms()).isNotEmpty();
 
             script.delete("big");
             script.store().compactPhysically(script.store().revision());
@@ -30,7 +30,7 @@ class SpaceMaintenanceTest {
             script.store().readBarrier();
             script.store().spaceMaintenance().check();
 
-            assertThat(script.store().upkeep().alarms()).isEmpty();
+            assertThat(script.store().maintenance().alarms()).isEmpty();
             script.put("a", "1");
         }
     }
@@ -38,7 +38,7 @@ class SpaceMaintenanceTest {
     @Test
     void corruptAlarmIsKeptAndBlocksDisarming() {
         try (TestStore script = TestStore.in(directory)) {
-            Maintenance maintenance = script.store().upkeep();
+            Maintenance maintenance = script.store().maintenance();
             maintenance.raise(new Alarm(maintenance.self().value(), Alarm.Kind.NO_SPACE));
             maintenance.raise(new Alarm(maintenance.self().value(), Alarm.Kind.CORRUPT));
 
@@ -55,7 +55,7 @@ class SpaceMaintenanceTest {
             // Makes the last step fail, which replaces the file "current".
             Files.createDirectories(directory.resolve("state/current.new/blocked"));
 
-            assertThatThrownBy(() -> script.store().upkeep().defragment()).isInstanceOf(StoreException.class);
+            assertThatThrownBy(() -> script.store().maintenance().defragment()).isInstanceOf(StoreException.class);
 
             assertThat(directory.resolve("state/2")).doesNotExist();
             script.put("b", "2");

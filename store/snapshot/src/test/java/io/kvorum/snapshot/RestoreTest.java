@@ -43,7 +43,7 @@ class RestoreTest {
         try (EmbeddedStore store = open();
                 RealEtcd etcd = RealEtcd.start(directory)) {
             assertThat(store.revision()).isEqualTo(revision);
-            assertThat(store.upkeep().hashHistory(Revision.ZERO).hash()).isEqualTo(etcd.hashHistory());
+            assertThat(store.maintenance().hashHistory(Revision.ZERO).hash()).isEqualTo(etcd.hashHistory());
         }
     }
 

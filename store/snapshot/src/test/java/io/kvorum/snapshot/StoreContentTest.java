@@ -122,7 +122,7 @@ class StoreContentTest {
         change(new AuthChange.AddUser("ann", store.accounts().hashed("annsecret"), true));
         change(new AuthChange.GrantRole("ann", "reader"));
         change(new AuthChange.Enable());
-        store.upkeep().raise(new Alarm(99, Alarm.Kind.NO_SPACE));
+        store.maintenance().raise(new Alarm(99, Alarm.Kind.NO_SPACE));
 
         Path file = directory.resolve("ours.db");
         try (StateSnapshot state = store.freeze()) {

@@ -150,7 +150,7 @@ final class Simulation {
     private void checkHashes() {
         List<Maintenance.HistoryHash> hashes = cluster.up().stream()
                 .filter(cluster::belongs)
-                .map(member -> member.store().upkeep().hashHistory(Revision.ZERO))
+                .map(member -> member.store().maintenance().hashHistory(Revision.ZERO))
                 .toList();
         Violation.unless(hashes.stream().distinct().count() == 1, "equal hash at equal revision", "%s", hashes);
     }

@@ -49,7 +49,7 @@ public record EmbeddedBackend(EmbeddedStore store) implements EtcdBackend {
 
     @Override
     public MemberId self() {
-        return store.upkeep().self();
+        return store.maintenance().self();
     }
 
     @Override
@@ -69,12 +69,12 @@ public record EmbeddedBackend(EmbeddedStore store) implements EtcdBackend {
 
     @Override
     public List<Alarm> alarms() {
-        return store.upkeep().alarms();
+        return store.maintenance().alarms();
     }
 
     @Override
     public long quotaBytes() {
-        return store.upkeep().quotaBytes();
+        return store.maintenance().quotaBytes();
     }
 
     @Override

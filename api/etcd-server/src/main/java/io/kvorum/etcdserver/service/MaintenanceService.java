@@ -58,7 +58,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             RequestAuthorizer.Pass pass = gate.pass().isAuthenticated();
             List<Alarm> concerned = switch (request.getAction()) {
                 case GET, UNRECOGNIZED ->
-                    AlarmMessages.meant(request, store.upkeep().alarms());
+                    AlarmMessages.meant(request, store.maintenance().alarms());
                 case ACTIVATE -> activate(request, pass.isRoot().allowance());
                 case DEACTIVATE -> deactivate(request, pass.isRoot().allowance());
             };
@@ -71,13 +71,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         if (alarm.kind() == Alarm.Kind.NONE) {
             return List.of();
         }
-        store.upkeep().raise(alarm, allowance);
+        store.maintenance().raise(alarm, allowance);
         return List.of(alarm);
     }
 
     private List<Alarm> deactivate(AlarmRequest request, AuthCheck allowance) {
-        List<Alarm> ended = AlarmMessages.meant(request, store.upkeep().alarms());
-        ended.forEach(alarm -> store.upkeep().end(alarm, allowance));
+        List<Alarm> ended = AlarmMessages.meant(request, store.maintenance().alarms());
+        ended.forEach(alarm -> store.maintenance().end(alarm, allowance));
         return ended;
     }
 
@@ -93,7 +93,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> caller) {
         UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
-            store.upkeep().defragment();
+            store.maintenance().defragment();
             return DefragmentResponse.getDefaultInstance();
         });
     }
@@ -104,7 +104,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             gate.pass().isRoot();
             return HashResponse.newBuilder()
                     .setHeader(headers.now())
-                    .setHash(store.upkeep().hashEverything())
+                    .setHash(store.maintenance().hashEverything())
                     .build();
         });
     }
@@ -113,7 +113,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> caller) {
         UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
-            Maintenance.HistoryHash hash = store.upkeep().hashHistory(new Revision(Math.max(0, request.getRevision())));
+            Maintenance.HistoryHash hash =
+                    store.maintenance().hashHistory(new Revision(Math.max(0, request.getRevision())));
             return HashKVResponse.newBuilder()
                     .setHeader(headers.at(hash.newest()))
                     .setHash(hash.hash())
@@ -140,7 +141,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> caller) {
         UnaryCalls.answer(caller, () -> {
             gate.pass().isRoot();
-            store.upkeep().moveLeader(new MemberId(request.getTargetID()));
+            store.maintenance().moveLeader(new MemberId(request.getTargetID()));
             return MoveLeaderResponse.newBuilder().setHeader(headers.now()).build();
         });
     }

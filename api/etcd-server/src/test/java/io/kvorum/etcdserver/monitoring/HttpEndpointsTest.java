@@ -203,14 +203,14 @@ class HttpEndpointsTest {
 
     @Test
     void alarmsAreReported() {
-        ours.store().upkeep().raise(new Alarm(1, Alarm.Kind.NO_SPACE));
+        ours.store().maintenance().raise(new Alarm(1, Alarm.Kind.NO_SPACE));
         HttpResponse<String> full = answer("/health");
         assertThat(full.statusCode()).isEqualTo(503);
         assertThat(full.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}\n");
         assertThat(answer("/health?exclude=NOSPACE").statusCode()).isEqualTo(200);
         assertThat(answer("/readyz").statusCode()).isEqualTo(200);
 
-        ours.store().upkeep().raise(new Alarm(1, Alarm.Kind.CORRUPT));
+        ours.store().maintenance().raise(new Alarm(1, Alarm.Kind.CORRUPT));
         assertThat(answer("/health?exclude=NOSPACE").body()).contains("ALARM CORRUPT");
         assertThat(get("/readyz")).startsWith("[-]data_corruption failed: alarm activated: CORRUPT\n");
     }

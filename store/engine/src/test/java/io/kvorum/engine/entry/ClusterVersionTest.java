@@ -76,7 +76,7 @@ class ClusterVersionTest {
     void firstReleaseTreatsTheVersionQueryAsAFutureRevision() {
         try (TestStore script = TestStore.in(directory)) {
             assertThatThrownBy(() -> ClusterVersion.ask(question -> {
-                        script.store().upkeep().hashHistory(new Revision(new ByteReader(question).number()));
+                        script.store().maintenance().hashHistory(new Revision(new ByteReader(question).number()));
                         return Bytes.EMPTY;
                     }))
                     .isInstanceOf(StoreException.FutureRevision.class);
