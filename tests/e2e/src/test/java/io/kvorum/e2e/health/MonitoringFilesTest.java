@@ -4,6 +4,7 @@ import static io.kvorum.e2e.health.MonitoringFiles.SHIPPED;
 import static io.kvorum.e2e.health.MonitoringFiles.TESTS;
 import static io.kvorum.e2e.health.MonitoringFiles.find;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
@@ -15,13 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the alert rules, the sample configuration and the dashboard's queries with promtool, and against the manual. */
-@Tag("ha")
 class MonitoringFilesTest {
     private static final Path RULES = SHIPPED.resolve("alerts.yaml");
     private static final Path RULE_TESTS = TESTS.resolve("alerts-test.yaml");
@@ -77,6 +76,9 @@ class MonitoringFilesTest {
     }
 
     private static String promtool(Path file, String... arguments) {
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/promtool")),
+                "promtool is not installed (apt-get install prometheus)");
         List<String> command = Stream.of(List.of("promtool"), List.of(arguments), List.of(file.toString()))
                 .flatMap(List::stream)
                 .toList();
