@@ -39,7 +39,7 @@ class BackgroundTasksTest {
     private static final String RELIST = "runtime-relist";
 
     @RegisterExtension
-    private static final Lab LAB = new Lab("tasks", "10.177.0", 2);
+    private static final Lab LAB = new Lab("faults", "10.177.0", 2);
 
     @TempDir
     private static Path sockets;
@@ -55,6 +55,7 @@ class BackgroundTasksTest {
         awaitReadyCondition(AGENT, "True .*");
         // Pods and their probes have tasks too.
         deploy("before");
+        awaitServices("before");
     }
 
     /** The launcher puts these options before its own class path and main class, which thus become unused arguments. */
@@ -160,20 +161,29 @@ class BackgroundTasksTest {
     void podsAndServicesWorkAfterwards() {
         deploy("after");
 
-        for (String from : HOSTS) {
-            for (String to : HOSTS) {
-                String url = "http://after-%s/hostname".formatted(to);
-                awaitMatch(
-                        () -> server.tryKubectl("exec", "before-" + from, "--", "wget", "-qO-", "-T", "2", url)
-                                .out()
-                                .strip(),
-                        "after-" + to);
-            }
-        }
+        awaitServices("after");
         assertThat(server.kubectl("get", "pods", "-o", "jsonpath={..restartCount}"))
                 .isEqualTo("0 0 0 0");
         server.kubectl("delete", "pods", "--all", "--timeout=60s");
         awaitHealthy();
+    }
+
+    /** Resolves and requests each Service from the first pod of each node. */
+    private static void awaitServices(String prefix) {
+        for (String from : HOSTS) {
+            for (String to : HOSTS) {
+                String name = prefix + "-" + to;
+                String address = server.kubectl("get", "service", name, "-o", "jsonpath={.spec.clusterIP}");
+                String request =
+                        "nslookup %1$s.default.svc.cluster.local | grep -qF %2$s && wget -qO- http://%2$s/hostname 2>&1"
+                                .formatted(name, address);
+                awaitMatch(
+                        () -> server.tryKubectl("exec", "before-" + from, "--", "timeout", "3", "sh", "-c", request)
+                                .out()
+                                .strip(),
+                        name);
+            }
+        }
     }
 
     /** Runs a pod with a Service on each node. */

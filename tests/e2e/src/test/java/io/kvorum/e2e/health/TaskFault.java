@@ -5,6 +5,7 @@ import io.kvorum.model.task.Backoff;
 import io.kvorum.model.task.TaskHealth;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.net.DatagramSocket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
@@ -94,6 +95,11 @@ final class TaskFault {
         await("does not finish its run", () -> isIn("idle") || isIn("pause") || isInReplacement());
         if (isIn("idle")) {
             thread.interrupt();
+        }
+        if (task.health().name().equals("member-discovery")) {
+            // A platform thread that receives datagrams ignores the interrupt.
+            Object discovery = read(step, step.getClass().getDeclaredFields()[0].getName());
+            ((DatagramSocket) read(discovery, "socket")).close();
         }
     }
 
