@@ -57,6 +57,8 @@ final class EncryptedCluster implements AutoCloseable {
         }
     }
 
+    private Duration rotationTimeout = Duration.ofSeconds(2);
+
     /** @param provider null for a cluster that never had a key */
     EncryptedCluster(Path directory, String provider) {
         this.directory = directory;
@@ -96,6 +98,11 @@ final class EncryptedCluster implements AutoCloseable {
         store.txn(new Operation.Txn(List.of(), List.of(new Operation.Put(key, value)), List.of()));
     }
 
+    /** Lets the servers that start from now on wait for a slow disk, in tests where no wait is meant to expire. */
+    void useLongTimeout() {
+        rotationTimeout = Duration.ofMinutes(1);
+    }
+
     /** Starts a server on its existing disk. */
     RunningServer start(String name) {
         return start(name, Integer.MAX_VALUE, Optional.empty());
@@ -113,7 +120,7 @@ final class EncryptedCluster implements AutoCloseable {
         var self = new ServerKeyReports.Self(name.substring(1), name);
         var reports = new ServerKeyReports(way, secrets, self, () -> List.copyOf(members));
         reports.look();
-        var changes = new KeyRotation(way, secrets, reports, wanted, Duration.ofSeconds(2), clock, random);
+        var changes = new KeyRotation(way, secrets, reports, wanted, rotationTimeout, clock, random);
         return new RunningServer(name, disk, way.cutAfter(writes), secrets, reports, changes);
     }
 

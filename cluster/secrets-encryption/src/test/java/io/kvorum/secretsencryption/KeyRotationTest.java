@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,16 +64,19 @@ class KeyRotationTest {
     /** Runs the action while the other server polls, as it normally does twice a second. */
     private static void whileItLooks(RunningServer other, Runnable act) {
         // a busy loop: two such virtual threads would leave no CPU for a third
-        var looking = Thread.ofPlatform().start(() -> {
-            while (!Thread.currentThread().isInterrupted()) {
+        var isDone = new AtomicBoolean();
+        Runnable poll = () -> {
+            while (!isDone.get()) {
                 other.reports().look();
                 Thread.onSpinWait();
             }
-        });
+        };
+        var looking = CompletableFuture.runAsync(poll, Thread.ofPlatform()::start);
         try {
             act.run();
         } finally {
-            looking.interrupt();
+            isDone.set(true);
+            looking.join();
         }
         other.reports().look();
     }
@@ -154,6 +159,8 @@ class KeyRotationTest {
         for (int writes = 0; isCut; writes++) {
             directory = Files.createDirectories(directory.resolve("cut"));
             begin("secretbox");
+            cluster.useLongTimeout();
+            h2 = cluster.start("h2");
             createAll(3);
             RunningServer dying = cluster.start("h1", writes, Optional.empty());
             boolean[] cut = {false};
