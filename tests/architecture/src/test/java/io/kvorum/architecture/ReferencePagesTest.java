@@ -33,6 +33,7 @@ class ReferencePagesTest {
             Pattern.compile("\"(/(?:etc/rancher|var/lib/(?:rancher|kubelet|cni)|run/k3s)[\\w/.-]*)\"");
     private static final Pattern SERVER_PATH = Pattern.compile(
             "(?:server(?:Folder|Directory)(?:\\(\\))?\\s*\\.resolve\\(\"|\\.resolve\\(\"server/)(db/[\\w.-]+|[\\w.-]+)");
+    private static final Pattern METRICS_CODE = Pattern.compile("Metric|[Pp]rometheus");
     private static final Pattern METRIC = Pattern.compile(
             "(aggregator|apiserver|authentication|authorization|container|etcd|grpc|k3s|kubelet|kubeproxy|kubernetes|kvorum"
                     + "|leader|machine|node|pod|prober|process|resource|rest|scheduler|scrape|storage|volume|workqueue)_[a-z0-9_]*[a-z]{2}");
@@ -82,7 +83,7 @@ class ReferencePagesTest {
         SortedMap<String, String> rows = new TreeMap<>();
         ENDPOINTS.forEach((directory, endpoint) -> SOURCES.stream()
                 .filter(file -> file.path().startsWith(directory))
-                .filter(file -> file.text().contains("Metric") || file.text().contains("prometheus"))
+                .filter(file -> METRICS_CODE.matcher(file.text()).find())
                 .forEach(file -> addMetrics(file.literals(), endpoint, rows)));
 
         assertThat(mixinMetrics())
