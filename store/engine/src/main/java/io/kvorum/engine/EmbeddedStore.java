@@ -29,6 +29,7 @@ import io.kvorum.engine.watch.WatchHub;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.model.task.Threads;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
@@ -40,7 +41,6 @@ import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.Outcome;
 import io.kvorum.mvcc.TxnRules;
 import io.kvorum.mvcc.statemachine.ReadBudget;
-import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.MemberId;
@@ -208,12 +208,12 @@ public final class EmbeddedStore implements Store {
     }
 
     /** The durations of the Raft log's disk syncs. */
-    public DurationHistogram logSyncs() {
+    public Histogram logSyncs() {
         return log.syncs();
     }
 
     /** The durations of the database's disk commits. */
-    public DurationHistogram commits() {
+    public Histogram commits() {
         return currentReplica.commits();
     }
 

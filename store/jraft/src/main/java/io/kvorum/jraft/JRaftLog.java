@@ -3,7 +3,7 @@ package io.kvorum.jraft;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.time.Deadline;
 import io.kvorum.model.Bytes;
-import io.kvorum.raft.DurationHistogram;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -177,7 +177,7 @@ public final class JRaftLog implements ReplicatedLog {
     }
 
     @Override
-    public DurationHistogram syncs() {
+    public Histogram syncs() {
         return running().syncs();
     }
 

@@ -41,8 +41,8 @@ import io.kvorum.jraft.wire.proto.MembersRequest;
 import io.kvorum.jraft.wire.proto.ProgressRequest;
 import io.kvorum.jraft.wire.proto.ProgressResponse;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.model.task.Threads;
-import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -387,7 +387,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         return cluster.id();
     }
 
-    DurationHistogram syncs() {
+    Histogram syncs() {
         return files.syncs();
     }
 

@@ -1,6 +1,8 @@
 package io.kvorum.raft;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -109,8 +111,8 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /** The durations of the log's disk syncs. */
-    default DurationHistogram syncs() {
-        return DurationHistogram.ofDisk();
+    default Histogram syncs() {
+        return new Histogram(Buckets.DISK_SECONDS);
     }
 
     /** The traffic between this member and each peer. */

@@ -13,6 +13,12 @@ public final class Buckets {
     public static final Buckets REQUEST_SECONDS =
             of(0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60);
 
+    /** etcd's buckets for disk latency: 1 ms to 8 s. */
+    public static final Buckets DISK_SECONDS = exponential(0.001, 2, 14);
+
+    /** etcd's buckets for round trips between members: 0.1 ms to 3 s. */
+    public static final Buckets ROUND_TRIP_SECONDS = exponential(0.0001, 2, 16);
+
     private final double[] bounds;
 
     private Buckets(double[] bounds) {

@@ -4,7 +4,8 @@ import io.kvorum.backend.Backend;
 import io.kvorum.backend.BackendException;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.files.Directories;
-import io.kvorum.raft.DurationHistogram;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class CurrentReplica implements AutoCloseable {
     /** @param damaged is called when corruption is found; must not block */
     public CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
         this.config = config;
-        this.monitoring = new Replica.Monitoring(damaged, DurationHistogram.ofDisk());
+        this.monitoring = new Replica.Monitoring(damaged, new Histogram(Buckets.DISK_SECONDS));
         this.data = new DataDirectory(config.dataDirectory());
         this.current = Replica.open(data.open(), data.library(), config, monitoring);
     }
@@ -118,7 +119,7 @@ public final class CurrentReplica implements AutoCloseable {
         }
     }
 
-    public DurationHistogram commits() {
+    public Histogram commits() {
         return monitoring.commits();
     }
 

@@ -10,6 +10,7 @@ import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.entry.ClusterVersion;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.Lease;
@@ -18,7 +19,6 @@ import io.kvorum.mvcc.statemachine.HistoryReader;
 import io.kvorum.mvcc.statemachine.Mvcc;
 import io.kvorum.mvcc.storage.Changes;
 import io.kvorum.mvcc.storage.Table;
-import io.kvorum.raft.DurationHistogram;
 import io.kvorum.raft.LogPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public final class Replica implements AutoCloseable {
     private volatile Path directory;
     private volatile Backend backend;
     private final Consumer<BackendException.Corrupt> damaged;
-    private final DurationHistogram commits;
+    private final Histogram commits;
     private volatile Mvcc mvcc;
     private volatile HistoryReader reader;
 
@@ -87,7 +87,7 @@ public final class Replica implements AutoCloseable {
      * @param damaged is called when corruption is found; must not block
      * @param commits records the duration of disk commits
      */
-    record Monitoring(Consumer<BackendException.Corrupt> damaged, DurationHistogram commits) {}
+    record Monitoring(Consumer<BackendException.Corrupt> damaged, Histogram commits) {}
 
     static Replica open(Path directory, Path library, EngineConfig config, Monitoring monitoring) {
         Backend backend = openBackend(directory, library, config);
@@ -232,7 +232,7 @@ public final class Replica implements AutoCloseable {
                 new AppliedPosition(leaving.upTo().term(), leaving.upTo().index());
         long begun = System.nanoTime();
         backend.commit(batch, position);
-        commits.note(System.nanoTime() - begun);
+        commits.observeNanos(System.nanoTime() - begun);
         if (missed != null) {
             missed.add(batch, leaving.bytes(), position);
         }

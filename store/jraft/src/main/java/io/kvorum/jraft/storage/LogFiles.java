@@ -12,8 +12,9 @@ import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.log.LogSizes;
 import io.kvorum.jraft.log.SegmentedLog;
 import io.kvorum.jraft.log.StoredEntry;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.model.task.Threads;
-import io.kvorum.raft.DurationHistogram;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,7 @@ public final class LogFiles implements LogStorage {
     private final Consumer<RuntimeException> failed;
     private final DiskFullListener watch;
     private final List<StoredEntry> recovered = new ArrayList<>();
-    private final DurationHistogram syncs = DurationHistogram.ofDisk();
+    private final Histogram syncs = new Histogram(Buckets.DISK_SECONDS);
     private volatile long nextSlowWarningNanos = System.nanoTime();
     private @Nullable SegmentedLog log;
 
@@ -171,7 +172,7 @@ public final class LogFiles implements LogStorage {
         long begun = System.nanoTime();
         log().append(batch);
         long took = System.nanoTime() - begun;
-        syncs.note(took);
+        syncs.observeNanos(took);
         if (took > SLOW.toNanos() && begun - nextSlowWarningNanos >= 0) {
             nextSlowWarningNanos = begun + SLOW_WARNING_INTERVAL.toNanos();
             LOG.atWarn()
@@ -181,7 +182,7 @@ public final class LogFiles implements LogStorage {
         }
     }
 
-    public DurationHistogram syncs() {
+    public Histogram syncs() {
         return syncs;
     }
 

@@ -2,19 +2,20 @@ package io.kvorum.jraft.wire;
 
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
-import io.kvorum.raft.DurationHistogram;
+import io.kvorum.model.metrics.Buckets;
+import io.kvorum.model.metrics.Histogram;
 import io.kvorum.raft.PeerTraffic;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the traffic between this member and one peer, in both directions. Thread-safe. */
 final class TrafficCounter {
-    private final DurationHistogram roundTrips = DurationHistogram.ofRoundTrip();
+    private final Histogram roundTrips = new Histogram(Buckets.ROUND_TRIP_SECONDS);
     private final LongAdder sentBytes = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
     void answered(long tookNanos) {
-        roundTrips.note(tookNanos);
+        roundTrips.observeNanos(tookNanos);
     }
 
     void sent(long bytes) {
