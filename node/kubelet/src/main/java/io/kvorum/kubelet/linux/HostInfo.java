@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.model.linux.ProcFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Reads information about the host from /proc, /sys and /etc. Stateless. */
 public final class HostInfo {
@@ -79,11 +79,11 @@ public final class HostInfo {
     }
 
     public long memoryBytes() {
-        return meminfo("MemTotal:");
+        return ProcFile.MEMINFO.bytes("MemTotal").orElse(0L);
     }
 
     public long memoryAvailableBytes() {
-        return meminfo("MemAvailable:");
+        return ProcFile.MEMINFO.bytes("MemAvailable").orElse(0L);
     }
 
     /** The host's PID limit. */
@@ -156,19 +156,6 @@ public final class HostInfo {
             return Files.getFileStore(directory).name();
         } catch (IOException unknown) {
             return "";
-        }
-    }
-
-    private static long meminfo(String field) {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/meminfo"))) {
-            return lines.filter(line -> line.startsWith(field))
-                    .map(line -> line.replaceAll("[^0-9]", ""))
-                    .map(Long::parseLong)
-                    .findFirst()
-                    .map(kibibytes -> kibibytes << 10)
-                    .orElse(0L);
-        } catch (IOException unknown) {
-            return 0;
         }
     }
 

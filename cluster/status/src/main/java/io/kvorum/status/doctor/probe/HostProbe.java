@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.linux.ProcFile;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.HostPlan;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public final class HostProbe {
     public static HostFacts measure(HostPlan plan) {
         HostPlan.Datastore datastore = plan.datastore();
         var disks = Probe.start(LIMIT, () -> disks(plan));
-        var memory = Probe.start(LIMIT, () -> memory(Files.readString(Path.of("/proc/meminfo"))));
+        var memory = Probe.start(LIMIT, () -> new HostFacts.Memory(meminfo("MemAvailable"), meminfo("MemTotal")));
         var uplink = Probe.start(LIMIT, () -> uplink(plan.address()));
         if (datastore == null) {
             return new HostFacts(disks.await(), memory.await(), uplink.await(), null, null);
@@ -65,16 +66,10 @@ public final class HostProbe {
         return disks;
     }
 
-    private static HostFacts.Memory memory(String meminfo) throws IOException {
-        return new HostFacts.Memory(bytes(meminfo, "MemAvailable"), bytes(meminfo, "MemTotal"));
-    }
-
-    private static long bytes(String meminfo, String field) throws IOException {
-        Matcher line = Pattern.compile(field + ":\\s+(\\d+) kB").matcher(meminfo);
-        if (!line.find()) {
-            throw new IOException("/proc/meminfo has no " + field);
-        }
-        return Long.parseLong(line.group(1)) << 10;
+    private static long meminfo(String field) throws IOException {
+        return ProcFile.MEMINFO
+                .bytes(field)
+                .orElseThrow(() -> new IOException("cannot read " + field + " from /proc/meminfo"));
     }
 
     static HostFacts.Uplink uplink(String address) throws IOException {
