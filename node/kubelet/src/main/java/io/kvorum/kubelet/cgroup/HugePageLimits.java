@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.kvorum.kubelet.desired.PodResources;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import io.kvorum.kubelet.linux.HugePages;
 import java.util.Optional;
@@ -34,19 +35,9 @@ record HugePageLimits(SortedMap<String, Long> capacityKibibytes) {
                 .orElse(0L));
     }
 
-    /** The peak usage of the containers: sidecars run alongside later init containers and the main ones. */
     private static long ofContainers(Pod pod, String resource) {
-        long running = 0;
-        long peak = 0;
-        for (Container init : pod.getSpec().getInitContainers()) {
-            long own = limit(init.getResources(), resource).orElse(0L);
-            peak = Math.max(peak, running + own);
-            running += "Always".equals(init.getRestartPolicy()) ? own : 0;
-        }
-        for (Container container : pod.getSpec().getContainers()) {
-            running += limit(container.getResources(), resource).orElse(0L);
-        }
-        return Math.max(peak, running);
+        return PodResources.peak(
+                pod.getSpec(), each -> limit(each.getResources(), resource).orElse(0L), 0L, Long::sum, Long::max);
     }
 
     private static Optional<Long> limit(@Nullable ResourceRequirements resources, String resource) {

@@ -2,24 +2,26 @@ package io.kvorum.kubelet.desired;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Computes the requests and limits of a pod and of its containers. {@code spec.resources} overrides the sum of the containers. Pure. */
 public final class PodResources {
-    private final List<Container> inits;
-    private final List<Container> mains;
+    private final PodSpec spec;
     private final ResourceAmounts declared;
     private final ResourceAmounts overhead;
 
     public PodResources(Pod pod) {
-        this.inits = pod.getSpec().getInitContainers();
-        this.mains = pod.getSpec().getContainers();
-        this.declared = ResourceAmounts.of(pod.getSpec().getResources());
-        this.overhead = overhead(pod.getSpec().getOverhead());
+        this.spec = pod.getSpec();
+        this.declared = ResourceAmounts.of(spec.getResources());
+        this.overhead = overhead(spec.getOverhead());
     }
 
     private static ResourceAmounts overhead(Map<String, Quantity> amounts) {
@@ -41,30 +43,32 @@ public final class PodResources {
     }
 
     private ResourceAmounts sumOfContainers() {
-        ResourceAmounts sidecars = ResourceAmounts.NONE;
-        ResourceAmounts largestInit = ResourceAmounts.NONE;
-        ResourceAmounts running = ResourceAmounts.NONE;
-        boolean cpuBounded = true;
-        boolean memoryBounded = true;
-        for (Container init : inits) {
-            ResourceAmounts amounts = ResourceAmounts.of(init);
-            cpuBounded &= amounts.cpuLimitMilli() > 0;
-            memoryBounded &= amounts.memoryLimit() > 0;
+        ResourceAmounts sum =
+                peak(spec, ResourceAmounts::of, ResourceAmounts.NONE, ResourceAmounts::plus, ResourceAmounts::max);
+        List<ResourceAmounts> all = Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream())
+                .map(ResourceAmounts::of)
+                .toList();
+        return sum.withLimits(
+                all.stream().allMatch(each -> each.cpuLimitMilli() > 0) ? sum.cpuLimitMilli() : 0,
+                all.stream().allMatch(each -> each.memoryLimit() > 0) ? sum.memoryLimit() : 0);
+    }
+
+    /**
+     * Returns the largest total of the containers that run at the same time. An init container runs with the sidecars listed before it,
+     * and the regular containers run with all sidecars.
+     */
+    public static <T> T peak(
+            PodSpec spec, Function<Container, T> amount, T zero, BinaryOperator<T> plus, BinaryOperator<T> max) {
+        T running = zero;
+        T peak = zero;
+        for (Container init : spec.getInitContainers()) {
+            T starting = plus.apply(running, amount.apply(init));
+            peak = max.apply(peak, starting);
             if ("Always".equals(init.getRestartPolicy())) {
-                sidecars = sidecars.plus(amounts);
-                largestInit = largestInit.max(sidecars);
-            } else {
-                largestInit = largestInit.max(amounts.plus(sidecars));
+                running = starting;
             }
         }
-        for (Container container : mains) {
-            ResourceAmounts amounts = ResourceAmounts.of(container);
-            running = running.plus(amounts);
-            cpuBounded &= amounts.cpuLimitMilli() > 0;
-            memoryBounded &= amounts.memoryLimit() > 0;
-        }
-        ResourceAmounts sum = running.plus(sidecars).max(largestInit);
-        return sum.withLimits(cpuBounded ? sum.cpuLimitMilli() : 0, memoryBounded ? sum.memoryLimit() : 0);
+        return max.apply(peak, spec.getContainers().stream().map(amount).reduce(running, plus));
     }
 
     /**
@@ -90,6 +94,8 @@ public final class PodResources {
      * container, so that the kernel does not kill the sidecar first.
      */
     public long memoryRequestOf(Container container) {
+        List<Container> inits = spec.getInitContainers();
+        List<Container> mains = spec.getContainers();
         long ofContainers = sumOfContainers().memoryRequest();
         long spare = Math.max(0, declared.memoryRequest() - ofContainers);
         boolean isSidecar = "Always".equals(container.getRestartPolicy()) && inits.contains(container);
