@@ -17,35 +17,25 @@ public final class QosClass {
      * {@code spec.resources} counts if it is present, even if it is empty.
      */
     public static String of(JsonNode spec) {
-        List<Asked> containers = Tree.has(spec, "resources")
-                ? List.of(Asked.of(spec))
-                : Stream.of("initContainers", "containers")
-                        .flatMap(list -> Tree.objects(spec, list).stream())
-                        .map(Asked::of)
-                        .toList();
-        if (containers.stream().noneMatch(Asked::anything)) {
-            return "BestEffort";
-        }
-        return containers.stream().allMatch(Asked::guaranteed) ? "Guaranteed" : "Burstable";
+        Stream<JsonNode> holders = Tree.has(spec, "resources")
+                ? Stream.of(spec)
+                : Stream.of("initContainers", "containers").flatMap(list -> Tree.objects(spec, list).stream());
+        return holders.flatMap(holder -> RESOURCES_THAT_COUNT.stream().map(resource -> ofResource(holder, resource)))
+                .reduce((one, other) -> one.equals(other) ? one : "Burstable")
+                .orElse("BestEffort");
     }
 
-    private record Asked(boolean anything, boolean guaranteed) {
-        /** @param holder the container or pod spec that contains {@code resources} */
-        static Asked of(JsonNode holder) {
-            boolean anything = false;
-            boolean guaranteed = true;
-            for (String resource : RESOURCES_THAT_COUNT) {
-                Quantity limit = quantity(holder, "limits", resource);
-                Quantity request = quantity(holder, "requests", resource);
-                anything |= !limit.isZero() || !request.isZero();
-                guaranteed &= !limit.isZero() && (request.isZero() || request.compareTo(limit) == 0);
-            }
-            return new Asked(anything, guaranteed);
+    /**
+     * A missing request defaults to the limit; a request of zero does not.
+     *
+     * @param holder a container or a pod spec
+     */
+    private static String ofResource(JsonNode holder, String resource) {
+        Quantity limit = PodResources.of(holder, "limits").getOrDefault(resource, Quantity.ZERO);
+        Quantity request = PodResources.of(holder, "requests").getOrDefault(resource, limit);
+        if (request.compareTo(limit) != 0) {
+            return "Burstable";
         }
-
-        private static Quantity quantity(JsonNode holder, String kind, String resource) {
-            return ResourceRules.quantity(Tree.scalar(holder, "resources", kind, resource))
-                    .orElse(Quantity.ZERO);
-        }
+        return limit.isZero() ? "BestEffort" : "Guaranteed";
     }
 }
