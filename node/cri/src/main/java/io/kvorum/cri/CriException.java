@@ -2,9 +2,10 @@ package io.kvorum.cri;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.kvorum.model.EnvironmentFailed;
 
 /** A call to the container runtime failed; {@link #kind()} classifies the failure. */
-public final class CriException extends RuntimeException {
+public final class CriException extends EnvironmentFailed {
     /** The kinds of failure that callers handle differently. */
     public enum Kind {
         /** The object does not exist. */

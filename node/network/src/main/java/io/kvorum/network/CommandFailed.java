@@ -1,10 +1,11 @@
 package io.kvorum.network;
 
+import io.kvorum.model.EnvironmentFailed;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** An external command failed. */
-public final class CommandFailed extends RuntimeException {
+public final class CommandFailed extends EnvironmentFailed {
     private final List<String> words;
     private final CompletableFuture<?> end;
 

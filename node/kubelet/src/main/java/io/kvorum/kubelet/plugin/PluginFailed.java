@@ -1,9 +1,10 @@
 package io.kvorum.kubelet.plugin;
 
 import io.grpc.Status;
+import io.kvorum.model.EnvironmentFailed;
 
 /** A call to a plugin failed. The message includes the plugin's error. */
-public final class PluginFailed extends RuntimeException {
+public final class PluginFailed extends EnvironmentFailed {
     PluginFailed(String owner, String call, Status status) {
         super("%s: %s: %s".formatted(owner, call, words(status)));
     }

@@ -8,9 +8,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.desired.SetupFailed;
-import io.kvorum.kubelet.disk.DiskFailed;
-import io.kvorum.kubelet.linux.MountFailed;
-import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.pod.runtime.RuntimeObserver;
 import io.kvorum.kubelet.pod.state.Action;
 import io.kvorum.kubelet.pod.state.ContainerRecord;
@@ -25,8 +22,8 @@ import io.kvorum.kubelet.pod.state.PodPlan;
 import io.kvorum.kubelet.pod.state.PodStatusGenerator;
 import io.kvorum.kubelet.pod.state.RestartBackoff;
 import io.kvorum.kubelet.probe.Checks;
+import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.CommandFailed;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -204,14 +201,7 @@ final class PodWorker {
             if (state instanceof PodWorkerState.Removed && tracker.isDeleted()) {
                 finish();
             }
-        } catch (CriException
-                | KubernetesClientException
-                | UncheckedIOException
-                | SetupFailed
-                | CommandFailed
-                | MountFailed
-                | DiskFailed
-                | PluginFailed failure) {
+        } catch (EnvironmentFailed | KubernetesClientException | UncheckedIOException failure) {
             failureLog.failed(failure);
             untilNextSync = failure instanceof CriException ? RETRY : RETRY.multipliedBy(5);
         } finally {
