@@ -1,13 +1,16 @@
 package io.kvorum.network.overlay;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.NetworkUpdateFailed;
+import io.kvorum.network.ExcludedObjects;
 import io.kvorum.network.PendingChanges;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +44,7 @@ public final class NodeOverlay implements AutoCloseable {
     private final Supplier<List<Node>> nodes;
     private final Consumer<String> annotate;
     private final PendingChanges changes = new PendingChanges();
+    private final ExcludedObjects excludedNodes = new ExcludedObjects("Node");
 
     private OverlayLinks links;
     /** The peers of the last successful update. Unlike the state of {@code links}, they survive a renewal. */
@@ -74,7 +78,7 @@ public final class NodeOverlay implements AutoCloseable {
         this.task = BackgroundTask.named("node-overlay")
                 .continuously()
                 .backoff(Duration.ofSeconds(1), RETRY)
-                .expecting(NetworkUpdateFailed.class)
+                .expecting(EnvironmentFailed.class, UncheckedIOException.class, KubernetesClientException.class)
                 .neededForPods()
                 .build(this::syncOnChange);
     }
@@ -100,7 +104,7 @@ public final class NodeOverlay implements AutoCloseable {
         changes.signal();
     }
 
-    private void syncOnChange() throws InterruptedException, NetworkUpdateFailed {
+    private void syncOnChange() throws InterruptedException {
         if (!changes.await(task, RENEWAL)) {
             links = new OverlayLinks(config);
         }
@@ -110,7 +114,7 @@ public final class NodeOverlay implements AutoCloseable {
             all.stream().filter(this::isOwn).findFirst().ifPresent(own -> apply(own, all));
         } catch (RuntimeException failure) {
             links = new OverlayLinks(config); // The next attempt replaces the whole state.
-            throw new NetworkUpdateFailed("failed to set routes to other nodes", failure);
+            throw failure;
         }
         changes.applied();
         Thread.sleep(PAUSE_PER_NODE.multipliedBy(all.size()));
@@ -139,7 +143,7 @@ public final class NodeOverlay implements AutoCloseable {
 
     private SortedMap<String, Peer> peers(List<Node> all) {
         SortedMap<String, Peer> peers = new TreeMap<>();
-        all.forEach(node -> peer(node).ifPresent(peer -> peers.put(peer.podCidr(), peer)));
+        excludedNodes.filter(all, node -> peer(node).ifPresent(peer -> peers.put(peer.podCidr(), peer)));
         return peers;
     }
 

@@ -8,13 +8,15 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.BudgetWarnings;
 import io.kvorum.network.Command;
 import io.kvorum.network.KernelSettings;
-import io.kvorum.network.NetworkUpdateFailed;
 import io.kvorum.network.NftTables;
 import io.kvorum.network.PendingChanges;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,6 +28,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +56,16 @@ public final class ServiceProxy implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
 
+    /** The state that one sync applies. */
+    private record Update(
+            List<ServicePortRules> rules,
+            List<Service> overBudget,
+            FailFast failFast,
+            NftTable table,
+            Set<String> silentAddresses,
+            SortedMap<String, InetSocketAddress> probedNodes,
+            SortedMap<Integer, HealthCheck> healthChecks) {}
+
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
     private final Informer<Node> nodes;
@@ -61,6 +74,7 @@ public final class ServiceProxy implements AutoCloseable {
     private final BudgetWarnings warnings;
     private final KernelSettings loopback = KernelSettings.loopback();
     private final PendingChanges changes = new PendingChanges();
+    private final ServiceExclusions exclusions = new ServiceExclusions();
 
     /** The rules in the kernel; null if unknown. */
     private @Nullable NftTable loaded;
@@ -93,17 +107,26 @@ public final class ServiceProxy implements AutoCloseable {
                 changes.signal();
             }
         });
-        slices.addIndex(BY_NODE, EndpointNodes::references);
-        nodes.addIndex(BY_NODE, EndpointNodes::references);
+        slices.addIndex(BY_NODE, slice -> orNone(() -> EndpointNodes.references(slice)));
+        nodes.addIndex(BY_NODE, node -> orNone(() -> EndpointNodes.references(node)));
         this.config = config;
         this.healthChecks = new HealthChecks(config.nodeAddress());
         this.nodeProber = new NodeProber(changes::signal);
         this.task = BackgroundTask.named("service-proxy")
                 .continuously()
                 .backoff(RETRY, RETRY)
-                .expecting(NetworkUpdateFailed.class)
+                .expecting(EnvironmentFailed.class, UncheckedIOException.class)
                 .neededForPods()
                 .build(this::syncOnChange);
+    }
+
+    /** An exception in an index would stop the shared informer. The sync or the informer's listener logs the same exception. */
+    private static List<String> orNone(Supplier<List<String>> references) {
+        try {
+            return references.get();
+        } catch (RuntimeException _) {
+            return List.of();
+        }
     }
 
     private boolean hasEndpoints(@Nullable Node node) {
@@ -127,7 +150,7 @@ public final class ServiceProxy implements AutoCloseable {
         task.start();
     }
 
-    private void syncOnChange() throws InterruptedException, NetworkUpdateFailed {
+    private void syncOnChange() throws InterruptedException {
         if (changes.await(task, CHECK_INTERVAL) || isRemoved()) {
             changes.gather(GATHER);
             Duration pause = sync();
@@ -137,19 +160,20 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     /** Syncs the rules once and returns the pause before the next sync. */
-    private Duration sync() throws NetworkUpdateFailed {
+    private Duration sync() {
         long startNanos = System.nanoTime();
         try {
             List<Instant> triggers = triggerTimes.all();
             List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
-            apply(allSlices);
+            List<Service> allServices = config.leadsServices() ? services.all() : List.of();
+            apply(exclusions.translate(allServices, allSlices, this::translate));
             triggerTimes.removeOldest(triggers.size());
             listener.synced(Duration.ofNanos(System.nanoTime() - startNanos), triggers);
             return pause(allSlices);
         } catch (RuntimeException failure) {
             loaded = null; // The next attempt replaces the whole table.
             listener.failed(Duration.ofNanos(System.nanoTime() - startNanos));
-            throw new NetworkUpdateFailed("failed to load the Service rules", failure);
+            throw failure;
         }
     }
 
@@ -179,8 +203,7 @@ public final class ServiceProxy implements AutoCloseable {
                 .toList();
     }
 
-    private void apply(List<EndpointSlice> allSlices) {
-        List<Service> allServices = config.leadsServices() ? services.all() : List.of();
+    private Update translate(List<Service> allServices, List<EndpointSlice> allSlices) {
         Node own = nodes.find(ObjectKey.ofCluster(config.nodeName())).orElse(null);
         EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodesOf(allSlices));
         Set<String> silent = nodeProber.unreachable();
@@ -189,16 +212,29 @@ public final class ServiceProxy implements AutoCloseable {
         ServiceTable table = new ServiceTable(config, zone(own), answers);
         List<Service> overBudget = new ArrayList<>();
         List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
-        warnings.report(overBudget);
-        failFast = silent.isEmpty() ? FailFast.NONE : failFast.next(config.nodeName(), allServices, allSlices, answers);
-        load(NftTableBuilder.table(rules, config, BalancerScope.of(own), failFast));
+        FailFast next =
+                silent.isEmpty() ? FailFast.NONE : failFast.next(config.nodeName(), allServices, allSlices, answers);
+        return new Update(
+                rules,
+                overBudget,
+                next,
+                NftTableBuilder.table(rules, config, BalancerScope.of(own), next),
+                silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()),
+                endpointNodes.others(allSlices),
+                table.healthChecks(allServices, rules));
+    }
+
+    private void apply(Update update) {
+        warnings.report(update.overBudget());
+        failFast = update.failFast();
+        load(update.table());
         // A large Service can need thousands of commands. Each has its own timeout, so their sum is not a hang.
         task.idle(() -> {
-            flows.follow(rules, silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()));
-            return rules;
+            flows.follow(update.rules(), update.silentAddresses());
+            return update;
         });
-        nodeProber.setNodes(endpointNodes.others(allSlices));
-        healthChecks.serve(table.healthChecks(allServices, rules));
+        nodeProber.setNodes(update.probedNodes());
+        healthChecks.serve(update.healthChecks());
     }
 
     private void load(NftTable wanted) {

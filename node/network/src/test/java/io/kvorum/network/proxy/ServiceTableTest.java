@@ -1,6 +1,7 @@
 package io.kvorum.network.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -49,6 +50,38 @@ class ServiceTableTest {
                 .rules(List.of(WEB), List.of(), _ -> {})
                 .getFirst()
                 .addresses();
+    }
+
+    @Test
+    void objectThatCannotBeTranslatedIsExcludedAlone() {
+        Service withoutSpec = WEB.edit()
+                .editMetadata()
+                .withName("broken")
+                .endMetadata()
+                .withSpec(null)
+                .build();
+        EndpointSlice withoutAddresses = slice(9090, 1);
+        withoutAddresses.getMetadata().setName("web-broken");
+        withoutAddresses.getEndpoints().getFirst().setAddresses(null);
+
+        List<ServicePortRules> rules = new ServiceExclusions()
+                .translate(
+                        List.of(withoutSpec, WEB),
+                        List.of(withoutAddresses, slice(8080, 2)),
+                        (services, slices) -> TABLE.rules(services, slices, _ -> {}));
+
+        assertThat(rules).hasSize(1);
+        assertThat(rules.getFirst().backends()).extracting(Backend::port).containsExactly(8080, 8080);
+    }
+
+    @Test
+    void exceptionThatNoObjectCausesIsThrown() {
+        var bug = new IllegalStateException("bug");
+
+        assertThatThrownBy(() -> new ServiceExclusions().translate(List.of(WEB), List.of(), (_, _) -> {
+                    throw bug;
+                }))
+                .isSameAs(bug);
     }
 
     @Test
