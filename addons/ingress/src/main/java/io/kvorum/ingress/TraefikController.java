@@ -16,6 +16,7 @@ import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
+import io.kvorum.model.task.FailureLog;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -68,6 +69,7 @@ public final class TraefikController implements AutoCloseable {
     private final EventRecorder events;
     private final ValuesReview review;
     private final ControlLoop loop;
+    private final FailureLog stalls = new FailureLog(LOG);
     private long pauseEndNanos = System.nanoTime();
 
     /** @param host the leading server, for events */
@@ -181,12 +183,13 @@ public final class TraefikController implements AutoCloseable {
             reportStalledUpgrade();
             return Result.again(DURING_UPGRADE);
         }
+        stalls.succeeded(NAME).log("the upgrade from nginx to Traefik is complete");
         return Result.again(config.filter(HelmChartConfig::readsSecrets).isPresent() ? SECRET_POLL : RESYNC);
     }
 
     private void reportStalledUpgrade() {
         if (upgrade.isStallReportDue()) {
-            LOG.atWarn().log(STALLED);
+            stalls.failed(NAME).log(STALLED);
             api.find(Service.class, Names.KEY).ifPresent(service -> events.warning(service, "UpgradeStalled", STALLED));
         }
     }

@@ -1,8 +1,6 @@
 package io.kvorum.scheduler;
 
-import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,14 +30,14 @@ final class PendingChanges {
         }
     }
 
-    /** Removes and returns the waiting changes, oldest first. */
-    Collection<Runnable> drain() {
+    /** Removes and returns the waiting changes by key, oldest first. */
+    Map<Object, Runnable> drain() {
         lock.lock();
         try {
             if (changes.isEmpty()) {
-                return List.of();
+                return Map.of();
             }
-            Collection<Runnable> all = changes.values();
+            Map<Object, Runnable> all = changes;
             changes = new LinkedHashMap<>();
             hasUrgent = false;
             return all;

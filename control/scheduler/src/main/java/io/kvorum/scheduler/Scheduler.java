@@ -10,6 +10,7 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.PodResourceClaims;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.FailureLog;
 import io.kvorum.model.task.Threads;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
 import io.kvorum.scheduler.placement.NodeChooser;
@@ -70,6 +71,8 @@ public final class Scheduler implements AutoCloseable {
     private final BackgroundTask task =
             BackgroundTask.named("scheduler").continuously().build(this::step);
     private final AtomicLong skippedNanos = new AtomicLong();
+    private final FailureLog eventFailures = new FailureLog(LOG);
+    private final FailureLog attemptFailures = new FailureLog(LOG);
 
     private boolean isListed;
     private long attempts;
@@ -169,15 +172,20 @@ public final class Scheduler implements AutoCloseable {
     }
 
     private void applyChanges() {
-        for (Runnable change : inbox.drain()) {
+        inbox.drain().forEach((key, change) -> {
             try {
                 change.run();
+                eventFailures.succeeded(key).addKeyValue("key", key).log("applied an event after earlier failures");
             } catch (RuntimeException e) { // top-level handler for one event: one object must not stop all scheduling
                 if (!task.isClosed()) {
-                    LOG.atWarn().setCause(e).log("failed to apply an event to the scheduler's state");
+                    eventFailures
+                            .failed(key)
+                            .addKeyValue("key", key)
+                            .setCause(e)
+                            .log("failed to apply an event to the scheduler's state");
                 }
             }
-        }
+        });
     }
 
     /** Tries to schedule the pod; returns true if its binding has started. */
@@ -194,18 +202,23 @@ public final class Scheduler implements AutoCloseable {
             Placement placement = placer.choose(pod, spread.constraintsOf(pod));
             observer.decided(attempt);
             switch (placement) {
-                case Placement.On on -> {
-                    bind(pod, on, attempt);
-                    return true;
-                }
+                case Placement.On on -> bind(pod, on, attempt);
                 case Placement.Blocked blocked -> report(pod, blocked);
                 case Placement.Nowhere nowhere -> report(pod, nowhere);
+            }
+            attemptFailures
+                    .succeeded(pod.uid())
+                    .addKeyValue("pod", ObjectKey.of(pod.pod()))
+                    .log("scheduling a pod no longer fails");
+            if (placement instanceof Placement.On) {
+                return true;
             }
             observer.unschedulable(attempt);
             return false;
         } catch (RuntimeException e) { // top-level handler for one pod, which is retried after its back-off
             if (!task.isClosed()) {
-                LOG.atWarn()
+                attemptFailures
+                        .failed(pod.uid())
                         .addKeyValue("pod", ObjectKey.of(pod.pod()))
                         .setCause(e)
                         .log("failed to schedule a pod");

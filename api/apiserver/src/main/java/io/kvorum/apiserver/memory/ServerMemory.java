@@ -14,6 +14,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class ServerMemory {
     private final RequestMemory requests;
     private final Counter rejected;
     private final AtomicLong nextReportNanos = new AtomicLong(System.nanoTime());
+    private final AtomicBoolean isLogged = new AtomicBoolean();
 
     public ServerMemory(Registry registry, Heap heap, PrometheusRegistry metrics, InstantSource clock) {
         this.registry = registry;
@@ -101,7 +103,13 @@ public final class ServerMemory {
      * @throws ApiException 507 when the write adds data under memory pressure
      */
     public void admit(RequestInfo request, int bytes, int oldBytes) {
-        if (!addsData(request, bytes, oldBytes) || !pressure.isHigh()) {
+        if (!addsData(request, bytes, oldBytes)) {
+            return;
+        }
+        if (!pressure.isHigh()) {
+            if (isLogged.get() && isLogged.getAndSet(false)) {
+                LOG.atInfo().log("memory pressure has ended; accepting writes again");
+            }
             return;
         }
         rejected.inc();
@@ -127,7 +135,10 @@ public final class ServerMemory {
     }
 
     private void report(String message) {
-        LOG.atError().addKeyValue("reason", message).log("rejecting writes under memory pressure");
+        boolean isFirst = !isLogged.getAndSet(true);
+        (isFirst ? LOG.atError() : LOG.atDebug())
+                .addKeyValue("reason", message)
+                .log("rejecting writes under memory pressure");
         String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         ObjectNode event = Tree.object().put("apiVersion", "v1").put("kind", "Event");
         event.putObject("metadata").put("generateName", "memory-pressure-");
@@ -141,7 +152,9 @@ public final class ServerMemory {
         try {
             registry.create(registry.type(KnownResources.EVENTS), "default", event, WriteOptions.PLAIN);
         } catch (ApiException e) {
-            LOG.atWarn().addKeyValue("reason", e.getMessage()).log("failed to record the memory pressure event");
+            (isFirst ? LOG.atWarn() : LOG.atDebug())
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to record the memory pressure event");
         }
     }
 }

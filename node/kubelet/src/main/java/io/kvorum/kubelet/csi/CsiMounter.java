@@ -15,6 +15,7 @@ import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.Mounts;
 import io.kvorum.kubelet.plugin.PluginFailed;
+import io.kvorum.model.task.FailureLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,6 +67,8 @@ public final class CsiMounter {
     private final Duration timeout;
     private final VolumeLock turns = new VolumeLock(LONGEST_TURN);
     private final CsiUnmounter returns;
+    private final FailureLog republishFailures = new FailureLog(LOG);
+    private final FailureLog expandFailures = new FailureLog(LOG);
 
     /** @param timeout the time that a pod waits for a driver or an attachment before it reports an error */
     public CsiMounter(NodePaths paths, ClusterObjects objects, CsiDrivers drivers, Mounts mounts, Duration timeout) {
@@ -262,8 +265,14 @@ public final class CsiMounter {
             if (claimed.isPresent()) {
                 expand(job, claimed.get());
             }
+            republishFailures
+                    .succeeded(job.inPod())
+                    .addKeyValue("pod", pod.getMetadata().getName())
+                    .addKeyValue("volume", volume.name())
+                    .log("republishing a CSI volume no longer fails");
         } catch (SetupFailed | IOException failure) {
-            LOG.atWarn()
+            republishFailures
+                    .failed(inPod(pod, volume))
                     .addKeyValue("pod", pod.getMetadata().getName())
                     .addKeyValue("volume", volume.name())
                     .addKeyValue("why", failure.getMessage())
@@ -304,8 +313,13 @@ public final class CsiMounter {
                                     bytes,
                                     secret(job.volume().secrets().expand())));
             objects.tellCapacity(claimed.claim(), capacity.get());
+            expandFailures
+                    .succeeded(job.inPod())
+                    .addKeyValue("volume", job.volume().name())
+                    .log("expanded a CSI volume after earlier failures");
         } catch (SetupFailed failure) {
-            LOG.atWarn()
+            expandFailures
+                    .failed(job.inPod())
                     .addKeyValue("volume", job.volume().name())
                     .addKeyValue("why", failure.getMessage())
                     .log("failed to expand a CSI volume, retrying");
