@@ -35,6 +35,8 @@ public final class LearnerPromoter implements AutoCloseable {
     private final BackgroundTask task;
     /** The members that were seen waiting for promotion. */
     private final Set<MemberId> learners = new HashSet<>();
+    /** The members that were seen before they published their names, so that the log shows only their IDs. */
+    private final Set<Long> unnamed = new HashSet<>();
 
     private volatile boolean isLeading;
 
@@ -53,12 +55,20 @@ public final class LearnerPromoter implements AutoCloseable {
 
     private void look() {
         for (MemberRecord record : records.get()) {
+            if (record.name().isEmpty()) {
+                unnamed.add(record.id());
+            } else if (unnamed.remove(record.id())) {
+                logger.atInfo()
+                        .addKeyValue("member", new MemberId(record.id()))
+                        .addKeyValue("name", record.name())
+                        .log("a new member has published its name");
+            }
             if (record.isVoteDue()) {
                 try {
                     lookAfter(record);
                 } catch (LogUnavailable | IllegalArgumentException e) {
                     logger.atDebug()
-                            .addKeyValue("member", Long.toHexString(record.id()))
+                            .addKeyValue("member", nameOf(record))
                             .addKeyValue("reason", e.getMessage())
                             .log("cannot promote the learner yet");
                 }
@@ -86,10 +96,14 @@ public final class LearnerPromoter implements AutoCloseable {
                 && log.progress(id, LEADER_INTERVAL.multipliedBy(5)).isCaughtUp()) {
             log.promote(id, TIMEOUT);
             logger.atInfo()
-                    .addKeyValue("member", record.name().isEmpty() ? id : record.name())
+                    .addKeyValue("member", nameOf(record))
                     .addKeyValue("address", String.join(",", record.peerUrls()))
                     .log("promoted the learner to a voting member");
         }
+    }
+
+    private static String nameOf(MemberRecord record) {
+        return record.name().isEmpty() ? new MemberId(record.id()).toString() : record.name();
     }
 
     @Override

@@ -210,7 +210,12 @@ public final class PeerDiscovery {
         if (news.isEmpty() || via == null || task.isClosed()) {
             return;
         }
-        LOG.atInfo().addKeyValue("members", news.stream().map(names).toList()).log("member addresses changed");
+        List<String> described = addresses.newest().stream()
+                .filter(place -> news.contains(place.member()))
+                .map(place ->
+                        names.apply(place.member()) + " at " + place.address().getHostString())
+                .toList();
+        LOG.atInfo().addKeyValue("members", described).log("member addresses changed");
         executor.execute(() -> {
             via.dialAgain(news);
             for (Member member : memberships.latest().orElse(List.of())) {
