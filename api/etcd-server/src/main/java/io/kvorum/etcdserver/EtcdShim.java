@@ -57,9 +57,7 @@ public final class EtcdShim implements AutoCloseable {
      * @param bytes 0 for no limit
      * @param isAlarmOn whether the quota was reached, which blocks writes until {@code endAlarm}
      */
-    public record Quota(long bytes, BooleanSupplier isAlarmOn, Runnable endAlarm) {
-        public static final Quota NONE = new Quota(0, () -> false, () -> {});
-    }
+    public record Quota(long bytes, BooleanSupplier isAlarmOn, Runnable endAlarm) {}
 
     /**
      * @param changeOver starts the migration to embedded etcd for clients that need embedded etcd, or returns why the migration is

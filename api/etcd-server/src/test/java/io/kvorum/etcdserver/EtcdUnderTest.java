@@ -192,11 +192,18 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
             super(keys);
             store = EmbeddedStore.open(config, log, InstantSource.system());
             InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            EtcdServerConfig settings = EtcdServerConfig.of(
-                            List.of(listen), Optional.ofNullable(keys).map(TestKeys::tls), List.of(any), 7, names)
-                    .withVersion("3.4.23")
-                    .withProgressEvery(progressEvery)
-                    .withLeaderLookEvery(Duration.ofMillis(200));
+            EtcdServerConfig defaults = EtcdServerConfig.of(
+                    List.of(listen), Optional.ofNullable(keys).map(TestKeys::tls), List.of(any), 7, names);
+            var settings = new EtcdServerConfig(
+                    defaults.listen(),
+                    defaults.tls(),
+                    defaults.healthListen(),
+                    defaults.clusterId(),
+                    names,
+                    "3.4.23",
+                    defaults.maxRequestBytes(),
+                    progressEvery,
+                    Duration.ofMillis(200));
             server = new EtcdServer(settings, store, new Random(1));
             server.start();
         }

@@ -14,6 +14,7 @@ import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.Consistency;
@@ -47,6 +48,7 @@ class JoinTest {
     private Path directory;
 
     private final List<EmbeddedStore> stores = new ArrayList<>();
+    private final List<JRaftLog> logs = new ArrayList<>();
 
     @AfterEach
     void stop() {
@@ -65,8 +67,9 @@ class JoinTest {
                 20,
                 new PeerSecurity.PlainOnLoopback(),
                 JRaftLogConfig.Limits.DEFAULT);
-        EmbeddedStore store = EmbeddedStore.open(
-                EngineConfig.in(own.resolve("state")), JRaftLog.open(config), InstantSource.system());
+        JRaftLog log = JRaftLog.open(config);
+        logs.add(log);
+        EmbeddedStore store = EmbeddedStore.open(EngineConfig.in(own.resolve("state")), log, InstantSource.system());
         stores.add(store);
         return store;
     }
@@ -160,7 +163,7 @@ class JoinTest {
         second.close();
         stores.remove(second);
         await(() -> first.leadership().leader() == null);
-        first.members().resetToSelf(99, TIMEOUT);
+        first.resetToSelf(99, TIMEOUT);
         put(first, "a", Bytes.utf8("2"));
         assertThat(first.members().all()).extracting(ClusterMember::id).containsExactly(one.id());
     }
@@ -175,7 +178,8 @@ class JoinTest {
         assertThat(first.members().all())
                 .extracting(ClusterMember::name, ClusterMember::isLearner)
                 .contains(org.assertj.core.groups.Tuple.tuple("", false));
-        assertThat(first.members().progress(two.id())).isEmpty();
+        assertThatThrownBy(() -> logs.getFirst().progress(two.id(), Duration.ofSeconds(3)))
+                .isInstanceOf(LogUnavailable.class);
 
         EmbeddedStore second = open(two, List.of());
         assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();

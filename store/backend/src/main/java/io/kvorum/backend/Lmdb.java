@@ -29,9 +29,7 @@ class Lmdb {
     static final int COPY_COMPACT = 1;
 
     static final int CURSOR_FIRST = 0;
-    static final int CURSOR_LAST = 6;
     static final int CURSOR_NEXT = 8;
-    static final int CURSOR_PREVIOUS = 12;
     static final int CURSOR_SET_RANGE = 17;
 
     static final int SUCCESS = 0;

@@ -367,12 +367,7 @@ public final class EmbeddedStore implements Store {
         proposer.propose(authCheck.of(new Command.Compact(revision)), null);
     }
 
-    /** Like {@link #compact}, but waits until the compacted history is deleted from disk or the deadline passes. */
-    public void compactPhysically(Revision revision) {
-        compactPhysically(revision, AuthCheck.ANYONE);
-    }
-
-    /** Like {@link #compactPhysically(Revision)}, with an authorization check as in {@link #compact(Revision, AuthCheck)}. */
+    /** Like {@link #compact(Revision, AuthCheck)}, but waits until the compacted history is deleted from disk or the deadline passes. */
     public void compactPhysically(Revision revision, AuthCheck authCheck) {
         compact(revision, authCheck);
         sweeper.awaitIdle(config.requestDeadline());

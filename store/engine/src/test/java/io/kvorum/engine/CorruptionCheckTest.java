@@ -160,9 +160,6 @@ class CorruptionCheckTest {
         public void resetToSelf(Duration deadline) {}
 
         @Override
-        public void requestSnapshot() {}
-
-        @Override
         public void close() {}
     }
 }

@@ -173,11 +173,6 @@ final class DurableLog implements ReplicatedLog {
     }
 
     @Override
-    public void requestSnapshot() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public void close() {
         isClosed = true;
         try {

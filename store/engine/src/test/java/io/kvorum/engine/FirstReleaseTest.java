@@ -43,7 +43,7 @@ class FirstReleaseTest {
             script.store()
                     .txn(StoreCalls.txn(
                             new Operation.Put(Key.of("leased"), Bytes.utf8("1"), LEASE, false, false, false)));
-            script.store().compactPhysically(new Revision(3));
+            script.store().compactPhysically(new Revision(3), AuthCheck.ANYONE);
             script.store().maintenance().raise(new Alarm(9, Alarm.Kind.NO_SPACE));
             script.store().members().describeSelf("one", List.of("https://10.0.0.1:2380"), List.of());
             Accounts accounts = script.store().accounts();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.engine.config.AutoCompaction;
 import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.engine.state.Replica;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
@@ -30,7 +31,7 @@ class MaintenanceTest {
                 script.put("big", "x".repeat(50_000) + i);
             }
             script.store().maintenance().defragment(); // flushes everything first
-            script.store().compactPhysically(script.store().status().revision());
+            script.store().compactPhysically(script.store().status().revision(), AuthCheck.ANYONE);
             script.put("mark", "1");
             long before = script.store().memberStatus().sizeBytes();
             AtomicBoolean ends = new AtomicBoolean();
@@ -123,7 +124,7 @@ class MaintenanceTest {
 
             script.delete("large");
             script.delete("larger");
-            script.store().compactPhysically(script.store().status().revision());
+            script.store().compactPhysically(script.store().status().revision(), AuthCheck.ANYONE);
             script.store().maintenance().defragment();
             script.store().maintenance().end(alarm);
             script.put("a", "1");
@@ -151,7 +152,7 @@ class MaintenanceTest {
             script.put("a", "1");
             Revision compacted = script.put("a", "2");
             script.put("a", "3");
-            script.store().compactPhysically(compacted);
+            script.store().compactPhysically(compacted, AuthCheck.ANYONE);
 
             assertThat(script.store().maintenance().hashHistory(compacted).upTo())
                     .isEqualTo(compacted);
@@ -166,7 +167,7 @@ class MaintenanceTest {
         nothing.update("key".getBytes(StandardCharsets.US_ASCII));
         try (TestStore script = TestStore.in(directory)) {
             script.put("a", "1");
-            script.store().compactPhysically(script.delete("a"));
+            script.store().compactPhysically(script.delete("a"), AuthCheck.ANYONE);
 
             assertThat(script.store().maintenance().hashHistory(Revision.ZERO).hash())
                     .isEqualTo((int) nothing.getValue());

@@ -199,11 +199,6 @@ public final class SimulatedLog implements ReplicatedLog {
     }
 
     @Override
-    public void requestSnapshot() {
-        throw new LogUnavailable("not simulated");
-    }
-
-    @Override
     public void close() {
         // A simulated log lives on, for the next start on it.
     }

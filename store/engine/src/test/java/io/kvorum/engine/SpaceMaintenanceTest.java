@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.engine.config.EngineConfig;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
@@ -25,7 +26,7 @@ class SpaceMaintenanceTest {
             assertThat(script.store().maintenance().alarms()).isNotEmpty();
 
             script.delete("big");
-            script.store().compactPhysically(script.store().revision());
+            script.store().compactPhysically(script.store().revision(), AuthCheck.ANYONE);
             script.restart();
             script.store().readBarrier();
             script.store().spaceMaintenance().check();

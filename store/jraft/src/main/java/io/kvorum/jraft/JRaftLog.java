@@ -245,11 +245,6 @@ public final class JRaftLog implements ReplicatedLog {
     }
 
     @Override
-    public void requestSnapshot() {
-        running().requestSnapshot();
-    }
-
-    @Override
     public void close() {
         RunningMember member;
         synchronized (this) {

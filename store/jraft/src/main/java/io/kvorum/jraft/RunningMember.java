@@ -490,7 +490,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         leadershipTransfer.request();
     }
 
-    void requestSnapshot() {
+    private void requestSnapshot() {
         if (!space.isSpaceForSnapshot()) {
             return; // JRaft treats a failed snapshot as fatal
         }

@@ -120,9 +120,6 @@ public interface ReplicatedLog extends AutoCloseable {
         return Map.of();
     }
 
-    /** Requests a snapshot of the state machine, so that the log before it can be truncated. */
-    void requestSnapshot();
-
     @Override
     void close();
 }

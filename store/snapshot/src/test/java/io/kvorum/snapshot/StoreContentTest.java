@@ -59,7 +59,7 @@ class StoreContentTest {
         put("leased", "1", new LeaseId(77));
         delete("key-7");
         Revision between = store.revision();
-        store.compactPhysically(new Revision(200));
+        store.compactPhysically(new Revision(200), AuthCheck.ANYONE);
         delete("key-8");
         put("key-7", "again", LeaseId.NONE);
 

@@ -162,9 +162,4 @@ final class MemberLog implements ReplicatedLog {
     public void resetToSelf(Duration deadline) {
         throw notHere();
     }
-
-    @Override
-    public void requestSnapshot() {
-        throw notHere();
-    }
 }

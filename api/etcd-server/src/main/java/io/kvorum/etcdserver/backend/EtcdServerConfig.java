@@ -69,21 +69,6 @@ public record EtcdServerConfig(
                 DEFAULT_LEADER_LOOK);
     }
 
-    public EtcdServerConfig withVersion(String other) {
-        return new EtcdServerConfig(
-                listen, tls, healthListen, clusterId, names, other, maxRequestBytes, progressEvery, leaderLookEvery);
-    }
-
-    public EtcdServerConfig withProgressEvery(Duration interval) {
-        return new EtcdServerConfig(
-                listen, tls, healthListen, clusterId, names, version, maxRequestBytes, interval, leaderLookEvery);
-    }
-
-    public EtcdServerConfig withLeaderLookEvery(Duration interval) {
-        return new EtcdServerConfig(
-                listen, tls, healthListen, clusterId, names, version, maxRequestBytes, progressEvery, interval);
-    }
-
     /** Returns these settings for a server behind a proxy that listens in its place. */
     public EtcdServerConfig listeningOn(InetSocketAddress address) {
         return new EtcdServerConfig(

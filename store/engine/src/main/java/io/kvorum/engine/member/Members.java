@@ -8,7 +8,6 @@ import io.kvorum.mvcc.MemberRecord;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import io.kvorum.raft.Progress;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.StoreException.MembersRejected;
@@ -34,7 +33,6 @@ public final class Members {
     /** The timeout of a membership change, which waits for the new member or for a quorum without it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration QUESTION = Duration.ofSeconds(3);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
     private static final Logger logger = LoggerFactory.getLogger(Members.class);
 
@@ -106,11 +104,6 @@ public final class Members {
         }
     }
 
-    /** Adds a learner, which has no vote until it is promoted. */
-    public ClusterMember add(MemberId id, List<String> peerUrls) {
-        return add(id, peerUrls, true);
-    }
-
     /** Adds a member. Unless it is added as a learner, it is promoted automatically once it has caught up. */
     public ClusterMember add(MemberId id, List<String> peerUrls, boolean asLearner) {
         InetSocketAddress address = PeerUrls.address(peerUrls);
@@ -122,16 +115,6 @@ public final class Members {
         MemberRecord record = new MemberRecord(id.value(), "", peerUrls, List.of(), !asLearner);
         proposer.propose(new Command.DescribeMember(record), null);
         return clusterMember(record, asLearner);
-    }
-
-    /** The replication progress of a member; empty if it does not respond. */
-    public Optional<Progress> progress(MemberId id) {
-        member(id);
-        try {
-            return Optional.of(log.progress(id, QUESTION));
-        } catch (LogUnavailable e) {
-            return Optional.empty();
-        }
     }
 
     /** Waits until a learner, which need not be running yet, may be promoted. Returns false on timeout. */
@@ -227,19 +210,6 @@ public final class Members {
                 new Command.DescribeMember(
                         new MemberRecord(id.value(), member.name(), peerUrls, member.clientUrls(), isVoteDue)),
                 null);
-    }
-
-    /**
-     * Disaster recovery: makes this member the only member of a new cluster, without a quorum. The others must be stopped and must
-     * rejoin. Writes that this member has not received are lost.
-     */
-    public void resetToSelf(long newClusterId, Duration timeout) {
-        change(() -> log.resetToSelf(newClusterId, timeout), Reason.UNAVAILABLE);
-        for (MemberRecord record : currentReplica.get().mvcc().members()) {
-            if (record.id() != log.self().value()) {
-                proposer.propose(new Command.ForgetMember(record.id()), null);
-            }
-        }
     }
 
     private ClusterMember member(MemberId id) {

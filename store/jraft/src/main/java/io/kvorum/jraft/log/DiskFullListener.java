@@ -4,19 +4,6 @@ import java.io.IOException;
 
 /** Is notified when the disk has no space for more entries. Called by the appending thread. */
 public interface DiskFullListener {
-    /** Does not wait for space, so the log rejects further writes. */
-    DiskFullListener NONE = new DiskFullListener() {
-        @Override
-        public boolean waitForSpace(IOException shortage) {
-            return false;
-        }
-
-        @Override
-        public void spaceAgain() {
-            // Nothing was waiting.
-        }
-    };
-
     /** Waits briefly. Returns true if the write should be retried. */
     boolean waitForSpace(IOException shortage);
 

@@ -60,20 +60,12 @@ final class Segment implements Closeable {
         return path;
     }
 
-    SegmentHeader header() {
-        return header;
-    }
-
     long firstIndex() {
         return header.firstIndex();
     }
 
     long lastIndex() {
         return header.firstIndex() + count - 1;
-    }
-
-    boolean isEmpty() {
-        return count == 0;
     }
 
     int end() {

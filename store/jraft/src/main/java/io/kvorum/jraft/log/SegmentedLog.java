@@ -52,14 +52,10 @@ public final class SegmentedLog implements Closeable {
      * Opens the log in the directory, which is created if missing.
      *
      * @param found receives every configuration entry of the log, in order
+     * @param watch is notified while the disk is full, and decides whether a write is retried
      * @throws LogCorrupt if the files have damage that a crash cannot explain
      * @throws UncheckedIOException if the files cannot be read or written
      */
-    public static SegmentedLog open(Path directory, LogSizes sizes, Consumer<StoredEntry> found) {
-        return open(directory, sizes, found, DiskFullListener.NONE);
-    }
-
-    /** @param watch decides what to do when the disk is full */
     public static SegmentedLog open(
             Path directory, LogSizes sizes, Consumer<StoredEntry> found, DiskFullListener watch) {
         var log = new SegmentedLog(directory, sizes, watch);

@@ -26,7 +26,7 @@ class SegmentedLogTest {
 
     private SegmentedLog open() {
         configurations.clear();
-        return SegmentedLog.open(directory, SMALL, configurations::add);
+        return SegmentedLog.open(directory, SMALL, configurations::add, new NoRetry());
     }
 
     private static StoredEntry entry(long index, long term, String text) {
@@ -78,13 +78,13 @@ class SegmentedLogTest {
     private static void walk(Path own, long seed) {
         var random = new Random(seed);
         var model = new Model();
-        SegmentedLog log = SegmentedLog.open(own, SMALL, _ -> {});
+        SegmentedLog log = SegmentedLog.open(own, SMALL, _ -> {}, new NoRetry());
         try {
             for (int step = 0; step < 120; step++) {
                 switch (random.nextInt(10)) {
                     case 0 -> {
                         log.close();
-                        log = SegmentedLog.open(own, SMALL, _ -> {});
+                        log = SegmentedLog.open(own, SMALL, _ -> {}, new NoRetry());
                         model.first = log.firstIndex(); // whole segments are kept
                     }
                     case 1 -> {
@@ -182,7 +182,7 @@ class SegmentedLogTest {
         long begin;
         long end;
         Path file;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
             log.append(acknowledged);
             file = lastSegment();
             begin = Files.size(file);
@@ -223,7 +223,7 @@ class SegmentedLogTest {
     @Test
     void aHoleInTheLastBatchIsATornWrite() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
             log.append(List.of(entry(1, 1, "one")));
             begin = Files.size(lastSegment());
             log.append(List.of(entry(2, 1, "two"), entry(3, 1, "three")));
@@ -241,7 +241,7 @@ class SegmentedLogTest {
     @Test
     void damageBeforeALaterBatchIsCorruptionAndStartupFails() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
             log.append(List.of(entry(1, 1, "one")));
             begin = Files.size(lastSegment());
             log.append(List.of(entry(2, 1, "two")));
@@ -251,8 +251,8 @@ class SegmentedLogTest {
 
         assertThatThrownBy(this::open)
                 .isInstanceOfSatisfying(LogCorrupt.class, e -> {
-                    assertThat(e.offset()).isEqualTo(begin);
-                    assertThat(e.file()).hasFileName("00000000000000000001.log");
+                    assertThat(e).hasMessageContaining("at byte " + begin + ":");
+                    assertThat(e).hasMessageContaining("/00000000000000000001.log is corrupt");
                 })
                 .hasMessageContaining("rejoin it")
                 .hasMessageContaining("entry 2 is damaged");
@@ -261,7 +261,7 @@ class SegmentedLogTest {
     @Test
     void damageAfterATruncatedSuffixIsStillClassifiedCorrectly() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add)) {
+        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
             log.append(List.of(entry(1, 1, "one"), entry(2, 1, "two"), entry(3, 1, "three")));
             log.append(List.of(entry(4, 1, "four")));
             log.truncateSuffix(2);

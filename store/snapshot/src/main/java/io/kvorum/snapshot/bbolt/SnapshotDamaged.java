@@ -6,7 +6,6 @@ import java.nio.file.Path;
 public final class SnapshotDamaged extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Path file;
     private final long fromByte;
     private final long toByte;
 
@@ -14,13 +13,8 @@ public final class SnapshotDamaged extends RuntimeException {
     public SnapshotDamaged(Path file, long fromByte, long toByte, String what) {
         super("snapshot %s is damaged in bytes %d to %d: %s; copy it again or use another snapshot"
                 .formatted(file, fromByte, toByte, what));
-        this.file = file;
         this.fromByte = fromByte;
         this.toByte = toByte;
-    }
-
-    public Path file() {
-        return file;
     }
 
     public long fromByte() {

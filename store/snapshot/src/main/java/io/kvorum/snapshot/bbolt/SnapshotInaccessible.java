@@ -7,18 +7,11 @@ import java.nio.file.Path;
 public final class SnapshotInaccessible extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Path file;
-
     /** @param attempt what was attempted, as a verb: "read", "write" */
     public SnapshotInaccessible(Path file, String attempt, IOException cause) {
         super(
                 "could not %s snapshot %s: %s; check the file's permissions and the free disk space"
                         .formatted(attempt, file, cause),
                 cause);
-        this.file = file;
-    }
-
-    public Path file() {
-        return file;
     }
 }

@@ -146,11 +146,6 @@ public class SingleMemberLog implements ReplicatedLog {
     }
 
     @Override
-    public void requestSnapshot() {
-        // There is no log to truncate.
-    }
-
-    @Override
     public void close() {
         isClosed = true;
         Thread running = worker;
