@@ -33,6 +33,7 @@ public final class Samples {
                 List.of(),
                 "/registry/" + plural + "/",
                 schema,
-                version);
+                version,
+                false);
     }
 }

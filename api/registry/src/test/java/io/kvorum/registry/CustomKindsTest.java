@@ -33,7 +33,8 @@ class CustomKindsTest {
             List.of(),
             "/registry/example.com/widgets/",
             SCHEMA,
-            "v1");
+            "v1",
+            false);
 
     private static final Kind KIND = new Kind() {
         @Override

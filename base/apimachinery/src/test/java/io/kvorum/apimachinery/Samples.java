@@ -49,7 +49,8 @@ public final class Samples {
                 List.of(),
                 "/registry/" + plural + "/",
                 schema,
-                version);
+                version,
+                false);
     }
 
     public static Catalogue catalogue() {

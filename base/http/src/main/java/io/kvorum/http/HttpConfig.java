@@ -42,12 +42,4 @@ public record HttpConfig(
                 DEFAULT_MAX_CONNECTIONS,
                 DEFAULT_COMPRESS_ABOVE_BYTES);
     }
-
-    public HttpConfig withBodyLimit(long bytes) {
-        return new HttpConfig(listen, bytes, headerLimitBytes, idleTimeout, maxConnections, compressAboveBytes);
-    }
-
-    public HttpConfig withIdleTimeout(Duration timeout) {
-        return new HttpConfig(listen, bodyLimitBytes, headerLimitBytes, timeout, maxConnections, compressAboveBytes);
-    }
 }

@@ -156,7 +156,7 @@ class HttpsServerTest {
     @EnumSource(HttpClient.Version.class)
     void aStreamReachesTheCallerWithEachFlushAndOutlivesTheIdleTimeout(HttpClient.Version version) throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
-        start(HttpConfig.listeningOn(loopback(0)).withIdleTimeout(Duration.ofMillis(500)), exchange -> {
+        start(limitedTo(HttpLimits.DEFAULT_BODY_BYTES, Duration.ofMillis(500)), exchange -> {
             try (OutputStream out = exchange.respond(200)) {
                 for (String event = take(events); !event.isEmpty(); event = take(events)) {
                     out.write(event.getBytes(StandardCharsets.UTF_8));
@@ -221,7 +221,7 @@ class HttpsServerTest {
     @Test
     void aBodyAboveTheLimitIsRejected() throws Exception {
         start(
-                HttpConfig.listeningOn(loopback(0)).withBodyLimit(1000),
+                limitedTo(1000, Duration.ofSeconds(90)),
                 exchange -> exchange.respond(200, "text/plain", exchange.body().readAllBytes()));
         HttpRequest.BodyPublisher known = HttpRequest.BodyPublishers.ofByteArray(new byte[1001]);
         HttpRequest.BodyPublisher chunked =
@@ -414,5 +414,16 @@ class HttpsServerTest {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
+    }
+
+    private static HttpConfig limitedTo(long bodyBytes, Duration idleTimeout) {
+        HttpConfig defaults = HttpConfig.listeningOn(loopback(0));
+        return new HttpConfig(
+                defaults.listen(),
+                bodyBytes,
+                defaults.headerLimitBytes(),
+                idleTimeout,
+                defaults.maxConnections(),
+                defaults.compressAboveBytes());
     }
 }

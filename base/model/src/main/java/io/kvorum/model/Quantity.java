@@ -173,26 +173,6 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return (index - UNIT_INDEX) * 3;
     }
 
-    /** Returns the value in whole units, rounded away from zero and clamped to the range of a long. */
-    public long units() {
-        return scaled(0);
-    }
-
-    /** Returns the value in thousandths, as used for CPU, rounded away from zero. */
-    public long milliUnits() {
-        return scaled(3);
-    }
-
-    private long scaled(int powerOfTen) {
-        BigInteger whole = amount.scaleByPowerOfTen(powerOfTen)
-                .setScale(0, RoundingMode.UP)
-                .toBigInteger();
-        if (whole.bitLength() < Long.SIZE) {
-            return whole.longValue();
-        }
-        return whole.signum() > 0 ? Long.MAX_VALUE : Long.MIN_VALUE;
-    }
-
     /** Returns the sum in this quantity's format, or in the other's format if this quantity is zero. */
     public Quantity plus(Quantity other) {
         return new Quantity(amount.add(other.amount), isZero() ? other.format : format);

@@ -3,6 +3,8 @@ package io.kvorum.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,11 +89,11 @@ final class QuantityTest {
 
     @Test
     void wholeAndMilliValuesAreRoundedUp() {
-        assertThat(Quantity.parse("100m").units()).isEqualTo(1);
-        assertThat(Quantity.parse("100m").milliUnits()).isEqualTo(100);
-        assertThat(Quantity.parse("1u").milliUnits()).isEqualTo(1);
-        assertThat(Quantity.parse("64Mi").units()).isEqualTo(64L << 20);
-        assertThat(Quantity.parse("8E").milliUnits()).isEqualTo(Long.MAX_VALUE);
+        assertThat(scaled("100m", 0)).isEqualTo(1);
+        assertThat(scaled("100m", 3)).isEqualTo(100);
+        assertThat(scaled("1u", 3)).isEqualTo(1);
+        assertThat(scaled("64Mi", 0)).isEqualTo(64L << 20);
+        assertThat(scaled("8E", 3)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -99,5 +101,15 @@ final class QuantityTest {
         assertThat(Quantity.parse("1Gi").plus(Quantity.parse("512Mi"))).hasToString("1536Mi");
         assertThat(Quantity.ZERO.plus(Quantity.parse("1Gi"))).hasToString("1Gi");
         assertThat(Quantity.parse("1").minus(Quantity.parse("250m"))).hasToString("750m");
+    }
+
+    /** Returns the parsed amount times a power of ten, rounded up and limited to the largest long. */
+    private static long scaled(String text, int powerOfTen) {
+        return Quantity.parse(text)
+                .amount()
+                .scaleByPowerOfTen(powerOfTen)
+                .setScale(0, RoundingMode.UP)
+                .min(BigDecimal.valueOf(Long.MAX_VALUE))
+                .longValueExact();
     }
 }

@@ -6,6 +6,7 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.overlay.OverlayConfig;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -66,7 +67,16 @@ public final class TaskFixture {
                         List.of(),
                         List.of()),
                 new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory),
-                new KubeletConfig.Network("10.43.0.10", "cluster.local", "10.42.0.0/16", "10.43.0.0/16", "/dev/null"),
+                new KubeletConfig.Network(
+                        "10.43.0.10",
+                        "cluster.local",
+                        "10.42.0.0/16",
+                        "10.43.0.0/16",
+                        "/dev/null",
+                        "/dev/null",
+                        Optional.of(OverlayConfig.Backend.VXLAN),
+                        true,
+                        true),
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
                 new KubeletConfig.Listener(

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** An external command failed. */
 public final class CommandFailed extends EnvironmentFailed {
-    private final List<String> words;
     private final CompletableFuture<?> end;
 
     CommandFailed(List<String> words, String what) {
@@ -16,12 +15,7 @@ public final class CommandFailed extends EnvironmentFailed {
     /** @param end completes when the killed process has exited */
     CommandFailed(List<String> words, String what, CompletableFuture<?> end) {
         super("command " + String.join(" ", words) + " " + what);
-        this.words = List.copyOf(words);
         this.end = end;
-    }
-
-    public List<String> words() {
-        return words;
     }
 
     /** Waits until the process has exited. A process blocked on some file systems cannot be killed. */

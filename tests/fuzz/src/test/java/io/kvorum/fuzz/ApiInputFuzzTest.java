@@ -9,6 +9,7 @@ import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.ObjectCodec;
+import io.kvorum.apimachinery.codec.PatchReader;
 import io.kvorum.apimachinery.patch.JsonPatch;
 import io.kvorum.apimachinery.patch.MergePatch;
 import io.kvorum.apimachinery.patch.Patch;
@@ -36,6 +37,7 @@ class ApiInputFuzzTest {
     private static final ResourceType PODS =
             KINDS.resource(new GroupVersion("", "v1").resource("pods")).orElseThrow();
     private static final ObjectCodec CODEC = new ObjectCodec(KINDS, Limits.UPSTREAM);
+    private static final PatchReader PATCHES = new PatchReader(Limits.UPSTREAM);
     private static final String POD = """
             {"apiVersion":"v1","kind":"Pod","metadata":{"name":"web","namespace":"shop","labels":{"app":"web"},"finalizers":["a.b/c"],
               "creationTimestamp":"2026-01-01T00:00:00Z","managedFields":[{"manager":"m","operation":"Apply","apiVersion":"v1",
@@ -65,7 +67,7 @@ class ApiInputFuzzTest {
     };
 
     private static ObjectNode pod() {
-        return (ObjectNode) CODEC.parse(POD.getBytes(StandardCharsets.UTF_8), Encoding.JSON);
+        return (ObjectNode) PATCHES.json(POD.getBytes(StandardCharsets.UTF_8)).root();
     }
 
     private static boolean isAccepted(Runnable request) {
@@ -96,7 +98,7 @@ class ApiInputFuzzTest {
 
     private static Fuzzer.Parser patching(Function<JsonNode, Patch> patch) {
         return input -> isAccepted(() -> {
-            ObjectNode patched = patch.apply(CODEC.parse(input, Encoding.JSON)).applyTo(pod());
+            ObjectNode patched = patch.apply(PATCHES.json(input).root()).applyTo(pod());
             store(CODEC.conform(patched, DecodeTarget.of(PODS), FieldValidation.WARN)
                     .object());
         });
@@ -218,11 +220,11 @@ class ApiInputFuzzTest {
                 .run(
                         5000,
                         input -> isAccepted(() -> Selection.parse(fields, new String(input, StandardCharsets.UTF_8), "")
-                                .matches(pod())));
+                                .matches(JsonText.stored(pod()))));
         new Fuzzer(Fuzzer.texts("metadata.name=a\\,b,spec.nodeName!=x,status.phase==Running"), tokens)
                 .run(
                         5000,
                         input -> isAccepted(() -> Selection.parse(fields, "", new String(input, StandardCharsets.UTF_8))
-                                .matches(pod())));
+                                .matches(JsonText.stored(pod()))));
     }
 }

@@ -10,8 +10,4 @@ import io.kvorum.apiserver.admission.podsecurity.PodSecuritySettings;
  *     itself listens on the loopback interface
  */
 public record AdmissionSettings(
-        NodeTolerationDefaults lostNodes, PodSecuritySettings podSecurity, boolean allowsLoopbackEndpoints) {
-    /** Upstream's defaults. */
-    public static final AdmissionSettings STANDARD =
-            new AdmissionSettings(NodeTolerationDefaults.STANDARD, PodSecuritySettings.NONE, false);
-}
+        NodeTolerationDefaults lostNodes, PodSecuritySettings podSecurity, boolean allowsLoopbackEndpoints) {}

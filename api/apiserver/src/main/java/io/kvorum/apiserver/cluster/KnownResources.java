@@ -20,7 +20,6 @@ public final class KnownResources {
     public static final GroupVersionResource VOLUMES = CORE.resource("persistentvolumes");
     public static final GroupVersionResource VOLUME_CLAIMS = CORE.resource("persistentvolumeclaims");
     public static final GroupVersionResource LIMIT_RANGES = CORE.resource("limitranges");
-    public static final GroupVersionResource RESOURCE_QUOTAS = CORE.resource("resourcequotas");
     public static final GroupVersionResource ENDPOINT_SLICES =
             new GroupVersionResource("discovery.k8s.io", "v1", "endpointslices");
     public static final GroupVersionResource SERVICE_CIDRS =

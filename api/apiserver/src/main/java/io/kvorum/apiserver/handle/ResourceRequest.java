@@ -151,7 +151,6 @@ record ResourceRequest(
     /** Returns the context for one write attempt. */
     AdmissionContext admissionContext(boolean isDryRun, ObjectNode deletion) {
         return new AdmissionContext(
-                exchange.responseHeaders().first(RequestInfo.ID_HEADER).orElse(""),
                 new AdmissionContext.Options(
                         isDryRun, parameter("fieldManager"), parameter("fieldValidation"), deletion),
                 !isOwnComponent());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersionResource;
@@ -43,7 +44,8 @@ class AdmissionChainTest {
     private static final Caller NODE = new Caller("system:node:h1", "", List.of("system:nodes"), Map.of());
 
     private final FakeClusterObjects objects = new FakeClusterObjects();
-    private Admission chain = chain(AdmissionSettings.STANDARD);
+    private Admission chain =
+            chain(new AdmissionSettings(NodeTolerationDefaults.STANDARD, PodSecuritySettings.NONE, false));
 
     private Admission chain(AdmissionSettings settings) {
         return AdmissionChain.standard(
@@ -83,9 +85,9 @@ class AdmissionChainTest {
         ObjectNode slice = FakeClusterObjects.json(
                 "{'metadata':{'name':'s','namespace':'web'},'endpoints':[{'addresses':['127.0.0.1']}]}");
 
-        chain.admit(request(Operation.UPDATE, KnownResources.ENDPOINT_SLICES, "", slice, slice, ADMIN));
+        admitRequest(request(Operation.UPDATE, KnownResources.ENDPOINT_SLICES, "", slice, slice, ADMIN));
         assertThatThrownBy(() ->
-                        chain.admit(request(Operation.CREATE, KnownResources.ENDPOINT_SLICES, "", slice, null, ADMIN)))
+                        admitRequest(request(Operation.CREATE, KnownResources.ENDPOINT_SLICES, "", slice, null, ADMIN)))
                 .hasMessageContaining("may not be in the loopback range");
     }
 
@@ -114,14 +116,14 @@ class AdmissionChainTest {
                 "{'metadata':{'name':'c','namespace':'web'},'status':{'phase':'%s','capacity':{'storage':'%s'}}}";
         ObjectNode old = FakeClusterObjects.json(claim.formatted("Bound", "1Gi"));
 
-        chain.admit(request(
+        admitRequest(request(
                 Operation.UPDATE,
                 KnownResources.VOLUME_CLAIMS,
                 "status",
                 FakeClusterObjects.json(claim.formatted("Bound", "2Gi")),
                 old,
                 NODE));
-        assertThatThrownBy(() -> chain.admit(request(
+        assertThatThrownBy(() -> admitRequest(request(
                         Operation.UPDATE,
                         KnownResources.VOLUME_CLAIMS,
                         "status",
@@ -137,14 +139,14 @@ class AdmissionChainTest {
                 + "'status':{'phase':'%s','resourceClaimStatuses':[{'name':'gpu','resourceClaimName':'%s'}]}}";
         ObjectNode old = FakeClusterObjects.json(pod.formatted("Pending", "own"));
 
-        chain.admit(request(
+        admitRequest(request(
                 Operation.UPDATE,
                 KnownResources.PODS,
                 "status",
                 FakeClusterObjects.json(pod.formatted("Running", "own")),
                 old,
                 NODE));
-        assertThatThrownBy(() -> chain.admit(request(
+        assertThatThrownBy(() -> admitRequest(request(
                         Operation.UPDATE,
                         KnownResources.PODS,
                         "status",
@@ -161,7 +163,7 @@ class AdmissionChainTest {
                 "{'metadata':{'name':'h1','labels':{'topology.kubernetes.io/zone':'cellar','disk':'ssd'}}}");
         ObjectNode binding = FakeClusterObjects.json("{'metadata':{'name':'p'},'target':{'kind':'Node','name':'h1'}}");
 
-        chain.admit(request(Operation.CREATE, KnownResources.PODS, "binding", binding, null, ADMIN));
+        admitRequest(request(Operation.CREATE, KnownResources.PODS, "binding", binding, null, ADMIN));
 
         assertThat(binding.at("/metadata/labels")).hasToString("{\"topology.kubernetes.io/zone\":\"cellar\"}");
         assertThat(admitPod("", ",'nodeName':'h1'").at("/metadata/labels")).hasSize(1);
@@ -202,7 +204,7 @@ class AdmissionChainTest {
         ObjectNode resized = FakeClusterObjects.json(
                 "{'metadata':{'name':'p'},'spec':{'containers':[{'name':'c','image':'i'%s}]}}".formatted(tooLarge));
         assertThatThrownBy(() ->
-                        chain.admit(request(Operation.UPDATE, KnownResources.PODS, "resize", resized, pod, ADMIN)))
+                        admitRequest(request(Operation.UPDATE, KnownResources.PODS, "resize", resized, pod, ADMIN)))
                 .hasMessageContaining("maximum memory usage per Container is 1Gi, but limit is 2Gi");
     }
 
@@ -249,14 +251,14 @@ class AdmissionChainTest {
         String claim =
                 "{'metadata':{'name':'p','labels':{'a':'%s'}},'spec':{'resources':{'requests':{'storage':'%s'}}}}";
         ObjectNode old = FakeClusterObjects.json(claim.formatted("1", "3Gi"));
-        chain.admit(request(
+        admitRequest(request(
                 Operation.UPDATE,
                 KnownResources.VOLUME_CLAIMS,
                 "",
                 FakeClusterObjects.json(claim.formatted("2", "3Gi")),
                 old,
                 ADMIN));
-        assertThatThrownBy(() -> chain.admit(request(
+        assertThatThrownBy(() -> admitRequest(request(
                         Operation.UPDATE,
                         KnownResources.VOLUME_CLAIMS,
                         "",
@@ -326,11 +328,11 @@ class AdmissionChainTest {
              'ephemeralContainers':[{'name':'d','image':'i','securityContext':{'privileged':true}}]}}\
             """);
 
-        assertThatThrownBy(() -> chain.admit(
+        assertThatThrownBy(() -> admitRequest(
                         request(Operation.UPDATE, KnownResources.PODS, "ephemeralcontainers", debugged, pod, ADMIN)))
                 .hasMessageContaining(
                         "violates PodSecurity \"baseline:latest\": privileged (container \"d\" must not set securityContext.privileged=true)");
-        chain.admit(request(Operation.UPDATE, KnownResources.PODS, "status", debugged, pod, ADMIN));
+        admitRequest(request(Operation.UPDATE, KnownResources.PODS, "status", debugged, pod, ADMIN));
     }
 
     private List<String> warnings(GroupVersionResource resource, String json) {
@@ -375,9 +377,9 @@ class AdmissionChainTest {
         Caller bob = new Caller("bob", "", List.of(), Map.of());
 
         assertThatThrownBy(() ->
-                        chain.admit(request(Operation.UPDATE, requests, "approval", asked.deepCopy(), asked, bob)))
+                        admitRequest(request(Operation.UPDATE, requests, "approval", asked.deepCopy(), asked, bob)))
                 .hasMessageContaining("user not permitted to approve requests with signerName \"example.com/a\"");
-        chain.admit(request(Operation.UPDATE, requests, "approval", asked.deepCopy(), asked, ADMIN));
+        admitRequest(request(Operation.UPDATE, requests, "approval", asked.deepCopy(), asked, ADMIN));
     }
 
     @Test
@@ -472,7 +474,7 @@ class AdmissionChainTest {
 
     private void requestToken(String bond) {
         ObjectNode wanted = FakeClusterObjects.json("{'metadata':{'name':'default'},'spec':{%s}}".formatted(bond));
-        chain.admit(request(Operation.CREATE, KnownResources.SERVICE_ACCOUNTS, "token", wanted, null, NODE));
+        admitRequest(request(Operation.CREATE, KnownResources.SERVICE_ACCOUNTS, "token", wanted, null, NODE));
     }
 
     @Test
@@ -502,7 +504,7 @@ class AdmissionChainTest {
             @Nullable ObjectNode object,
             @Nullable ObjectNode old,
             Caller caller) {
-        chain.admit(request(operation, resource, "", object, old, caller));
+        admitRequest(request(operation, resource, "", object, old, caller));
     }
 
     private static AdmissionRequest request(
@@ -523,7 +525,7 @@ class AdmissionChainTest {
                 object,
                 old,
                 caller,
-                new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true));
+                new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true));
     }
 
     @Test
@@ -542,9 +544,15 @@ class AdmissionChainTest {
         AdmissionRequest request = request(
                 Operation.CREATE, KnownResources.PODS, "", FakeClusterObjects.json("{'metadata':{}}"), null, ADMIN);
 
-        new AdmissionChain(List.of(talking)).admit(request);
+        chain = new AdmissionChain(List.of(talking));
+        admitRequest(request);
 
         assertThat(request.context().warnings()).containsExactly("changed");
         assertThat(request.context().auditNotes()).containsEntry("policy.example.com/decision", "allow");
+    }
+
+    private void admitRequest(AdmissionRequest request) {
+        chain.change(request);
+        chain.check(request);
     }
 }

@@ -218,7 +218,8 @@ public final class Definition {
                 subresources(version, groupVersion.kind(kind)),
                 "/registry/%s/%s/".formatted(group(), plural),
                 schemaName(groupVersion, kind),
-                storageVersion());
+                storageVersion(),
+                false);
     }
 
     /** Returns the schema name, such as {@code com.example.v1.Widget} for a Widget of example.com/v1. */

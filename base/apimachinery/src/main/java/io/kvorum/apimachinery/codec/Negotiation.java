@@ -17,11 +17,6 @@ public final class Negotiation {
 
     private Negotiation() {}
 
-    /** Like {@link #answer(String, boolean, boolean)}, without protobuf. */
-    public static NegotiatedFormat answer(String accept, boolean mayTransform) {
-        return answer(accept, mayTransform, false);
-    }
-
     /**
      * Selects the encoding and representation of the response.
      *

@@ -83,22 +83,6 @@ public final class ObjectCodec {
         }
     }
 
-    /** Parses any document, such as a patch. A protobuf document must declare its kind. */
-    public JsonNode parse(byte[] body, Encoding encoding) {
-        rejectTooLarge(body);
-        try {
-            return switch (encoding) {
-                case JSON -> json.read(body).root();
-                case YAML -> yaml.read(body).root();
-                case PROTOBUF -> ProtobufCodec.builtIn().decode(body);
-            };
-        } catch (MalformedProtobuf e) {
-            throw ApiException.badRequest("error decoding the body: " + e.getMessage());
-        } catch (Document.Unreadable e) {
-            throw ApiException.badRequest("error decoding the body: " + e.getMessage());
-        }
-    }
-
     private void rejectTooLarge(byte[] body) {
         if (body.length > limits.maxBytes()) {
             throw ApiException.bodyTooLarge(limits.maxBytes());

@@ -3,15 +3,11 @@ package io.kvorum.apimachinery.selector;
 import io.kvorum.apimachinery.codec.ObjectScanner;
 import io.kvorum.apimachinery.codec.ObjectScanner.Scanned;
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.Bytes;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The label and field selectors of a list or watch request. Immutable. */
 public final class Selection {
@@ -101,21 +97,6 @@ public final class Selection {
 
     public boolean matches(Scanned scanned) {
         return labels.matches(scanned.labels()) && fields.matches(label -> known.value(label, scanned.fields()));
-    }
-
-    public boolean matches(ObjectNode object) {
-        if (isEverything()) {
-            return true;
-        }
-        Map<String, String> values = new TreeMap<>();
-        for (String path : paths) {
-            String value = Tree.scalar(object, path.split("\\."));
-            if (!value.isEmpty()) {
-                values.put(path, value);
-            }
-        }
-        return labels.matches(Tree.textMap(object, "metadata", "labels"))
-                && fields.matches(label -> known.value(label, values));
     }
 
     @Override

@@ -35,33 +35,6 @@ public record ResourceType(
         subresources = List.copyOf(subresources);
     }
 
-    public ResourceType(
-            GroupVersionResource id,
-            String kind,
-            String singular,
-            boolean isNamespaced,
-            List<String> verbs,
-            List<String> shortNames,
-            List<String> categories,
-            List<Subresource> subresources,
-            String storagePrefix,
-            String schema,
-            String storageVersion) {
-        this(
-                id,
-                kind,
-                singular,
-                isNamespaced,
-                verbs,
-                shortNames,
-                categories,
-                subresources,
-                storagePrefix,
-                schema,
-                storageVersion,
-                false);
-    }
-
     public GroupVersion groupVersion() {
         return id.groupVersion();
     }

@@ -11,9 +11,9 @@ final class NegotiationTest {
 
     @Test
     void defaultResponseIsJson() {
-        assertThat(Negotiation.answer("", true)).isEqualTo(JSON);
-        assertThat(Negotiation.answer("*/*", true)).isEqualTo(JSON);
-        assertThat(Negotiation.answer("application/*;q=0.8", true)).isEqualTo(JSON);
+        assertThat(Negotiation.answer("", true, false)).isEqualTo(JSON);
+        assertThat(Negotiation.answer("*/*", true, false)).isEqualTo(JSON);
+        assertThat(Negotiation.answer("application/*;q=0.8", true, false)).isEqualTo(JSON);
     }
 
     @Test
@@ -22,9 +22,9 @@ final class NegotiationTest {
                 "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,"
                         + "application/json";
 
-        assertThat(Negotiation.answer(accept, true))
+        assertThat(Negotiation.answer(accept, true, false))
                 .isEqualTo(new NegotiatedFormat(Encoding.JSON, Representation.TABLE, "v1", false));
-        assertThat(Negotiation.answer(accept, false)).isEqualTo(JSON);
+        assertThat(Negotiation.answer(accept, false, false)).isEqualTo(JSON);
     }
 
     @Test
@@ -43,27 +43,29 @@ final class NegotiationTest {
 
     @Test
     void secondChoiceIsUsedIfTheKindHasNoProtobuf() {
-        assertThat(Negotiation.answer("application/vnd.kubernetes.protobuf,application/json", true))
+        assertThat(Negotiation.answer("application/vnd.kubernetes.protobuf,application/json", true, false))
                 .isEqualTo(JSON);
         assertThat(Negotiation.answer(
                         "application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,"
                                 + "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json",
-                        true))
+                        true,
+                        false))
                 .isEqualTo(new NegotiatedFormat(Encoding.JSON, Representation.METADATA_LIST, "v1", false));
     }
 
     @Test
     void mediaTypeWithTheHigherQualityValueIsChosen() {
-        assertThat(Negotiation.answer("application/json;q=0.5, application/yaml;q=0.9", true)
+        assertThat(Negotiation.answer("application/json;q=0.5, application/yaml;q=0.9", true, false)
                         .encoding())
                 .isEqualTo(Encoding.YAML);
-        assertThat(Negotiation.answer("application/yaml;q=0, */*;q=0.1", true).encoding())
+        assertThat(Negotiation.answer("application/yaml;q=0, */*;q=0.1", true, false)
+                        .encoding())
                 .isEqualTo(Encoding.JSON);
     }
 
     @Test
     void unsupportedMediaTypeIsRejected() {
-        assertThatThrownBy(() -> Negotiation.answer("text/html", true))
+        assertThatThrownBy(() -> Negotiation.answer("text/html", true, false))
                 .isInstanceOf(ApiException.class)
                 .hasMessageStartingWith("only the following media types are accepted: application/json");
         assertThatThrownBy(() -> Negotiation.body("text/plain"))

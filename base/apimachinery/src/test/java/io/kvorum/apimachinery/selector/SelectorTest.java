@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.apimachinery.Samples;
 import io.kvorum.apimachinery.codec.JsonText;
+import io.kvorum.apimachinery.codec.ObjectScanner;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.Map;
@@ -110,7 +111,9 @@ final class SelectorTest {
 
     private static void assertMatches(ObjectNode object, String labels, String fields, boolean expected) {
         Selection selection = Selection.parse(PODS, labels, fields);
-        assertThat(selection.matches(object)).isEqualTo(expected);
+        assertThat(selection.matches(new ObjectScanner(selection.paths())
+                        .scan(JsonText.stored(object).toByteArray())))
+                .isEqualTo(expected);
         assertThat(selection.matches(JsonText.stored(object))).isEqualTo(expected);
     }
 
@@ -123,7 +126,7 @@ final class SelectorTest {
         ObjectNode recent = Samples.json("{'source':{},'reportingComponent':'kubelet'}");
 
         assertThat(Selection.parse(events, "", "source=kubelet,involvedObject.name=a")
-                        .matches(old))
+                        .matches(JsonText.stored(old)))
                 .isTrue();
         assertThat(Selection.parse(events, "", "source=kubelet").matches(JsonText.stored(recent)))
                 .isTrue();

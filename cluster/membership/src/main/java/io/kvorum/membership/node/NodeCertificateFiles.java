@@ -33,14 +33,6 @@ final class NodeCertificateFiles {
         this.keyFile = directory.resolve(name + ".key");
     }
 
-    Path certificateFile() {
-        return certificateFile;
-    }
-
-    Path keyFile() {
-        return keyFile;
-    }
-
     /** Returns the identity on disk if its certificate is signed by this CA, has these names and has not expired. */
     Optional<Identity> present(X509Certificate authority, String commonName, List<String> names, Instant now) {
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {

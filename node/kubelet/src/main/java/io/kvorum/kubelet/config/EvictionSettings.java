@@ -17,11 +17,6 @@ public record EvictionSettings(List<Threshold> thresholds, Duration transition, 
         thresholds = List.copyOf(thresholds);
     }
 
-    /** Returns the defaults. */
-    public static EvictionSettings usual() {
-        return of(KubeletSettings.DEFAULTS);
-    }
-
     static EvictionSettings of(KubeletSettings settings) {
         List<Threshold> thresholds = new ArrayList<>();
         settings.get(KubeletOptions.EVICTION_HARD)

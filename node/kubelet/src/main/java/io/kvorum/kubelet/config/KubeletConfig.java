@@ -79,25 +79,6 @@ public record KubeletConfig(
             Optional<OverlayConfig.Backend> overlay,
             boolean enforcesPolicies,
             boolean leadsServices) {
-        /** Uses VXLAN between nodes, which works wherever they can reach each other. */
-        public Network(
-                String clusterDnsAddress,
-                String clusterDomain,
-                String clusterCidr,
-                String serviceCidr,
-                String resolvConf) {
-            this(
-                    clusterDnsAddress,
-                    clusterDomain,
-                    clusterCidr,
-                    serviceCidr,
-                    resolvConf,
-                    resolvConf,
-                    Optional.of(OverlayConfig.Backend.VXLAN),
-                    true,
-                    true);
-        }
-
         /**
          * Returns the name server address for pods. Without the built-in service proxy, it is the node's local DNS address, because a
          * replacement proxy finds no pods behind the DNS Service.

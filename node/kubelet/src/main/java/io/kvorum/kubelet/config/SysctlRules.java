@@ -31,11 +31,6 @@ public record SysctlRules(List<String> allowedUnsafe) {
         allowedUnsafe = List.copyOf(allowedUnsafe);
     }
 
-    /** Returns the default rules. */
-    public static SysctlRules usual() {
-        return new SysctlRules(KubeletOptions.ALLOWED_UNSAFE_SYSCTLS.defaultValue());
-    }
-
     /** @throws SetupFailed if the pod sets a forbidden sysctl */
     public void check(Pod pod) {
         PodSpec spec = pod.getSpec();

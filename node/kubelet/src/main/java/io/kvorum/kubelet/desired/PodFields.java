@@ -27,11 +27,6 @@ public record PodFields(
         podAddresses = List.copyOf(podAddresses);
     }
 
-    /** For a node without allocatable ephemeral storage. */
-    public PodFields(Pod pod, String nodeAddress, List<String> podAddresses, long nodeCpuMilli, long nodeMemoryBytes) {
-        this(pod, nodeAddress, podAddresses, nodeCpuMilli, nodeMemoryBytes, 0);
-    }
-
     /** Returns empty if the downward API does not support the path. */
     public Optional<String> field(String path) {
         var metadata = pod.getMetadata();

@@ -23,7 +23,8 @@ class EvictionArgumentsTest {
                         Threshold.hard(EvictionSignal.MEMORY, ThresholdValue.of(200L << 20)),
                         Threshold.hard(EvictionSignal.NODE_DISK, ThresholdValue.percent(5))
                                 .reclaiming(ThresholdValue.percent(10)));
-        assertThat(settings.transition()).isEqualTo(EvictionSettings.usual().transition());
+        assertThat(settings.transition())
+                .isEqualTo(EvictionSettings.of(KubeletSettings.DEFAULTS).transition());
     }
 
     @Test
@@ -41,7 +42,7 @@ class EvictionArgumentsTest {
                 "eviction-max-pod-grace-period", "60",
                 "eviction-pressure-transition-period", "30s"));
         assertThat(settings.thresholds())
-                .containsAll(EvictionSettings.usual().thresholds())
+                .containsAll(EvictionSettings.of(KubeletSettings.DEFAULTS).thresholds())
                 .contains(new Threshold(
                         EvictionSignal.MEMORY,
                         ThresholdValue.percent(10),

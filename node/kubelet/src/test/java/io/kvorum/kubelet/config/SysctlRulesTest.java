@@ -36,9 +36,9 @@ class SysctlRulesTest {
 
     @Test
     void safeSysctlsAreAllowedForEveryPod() {
-        assertAllowed(SysctlRules.usual(), "net.ipv4.tcp_keepalive_time");
-        assertAllowed(SysctlRules.usual(), "kernel/shm_rmid_forced");
-        assertAllowed(SysctlRules.usual(), "net.ipv4.ip_forward");
+        assertAllowed(defaultRules(), "net.ipv4.tcp_keepalive_time");
+        assertAllowed(defaultRules(), "kernel/shm_rmid_forced");
+        assertAllowed(defaultRules(), "net.ipv4.ip_forward");
     }
 
     @Test
@@ -46,7 +46,7 @@ class SysctlRulesTest {
         Pod pod = setting("net.core.somaxconn", false);
 
         assertForbidden(
-                SysctlRules.usual(),
+                defaultRules(),
                 pod,
                 "\"net.core.somaxconn\" not allowlisted; to allow it on this node, set --kubelet-arg");
         assertAllowed(new SysctlRules(List.of("net.core.somaxconn")), "net.core.somaxconn");
@@ -56,7 +56,10 @@ class SysctlRulesTest {
 
     @Test
     void hostNetworkPodCannotSetNetworkSysctls() {
-        assertForbidden(
-                SysctlRules.usual(), setting("net.ipv4.tcp_syncookies", true), "not allowed with host net enabled");
+        assertForbidden(defaultRules(), setting("net.ipv4.tcp_syncookies", true), "not allowed with host net enabled");
+    }
+
+    private static SysctlRules defaultRules() {
+        return new SysctlRules(KubeletOptions.ALLOWED_UNSAFE_SYSCTLS.defaultValue());
     }
 }

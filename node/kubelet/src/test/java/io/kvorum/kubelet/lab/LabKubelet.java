@@ -14,6 +14,7 @@ import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.overlay.OverlayConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +44,15 @@ public final class LabKubelet {
                         List.of("control-plane")),
                 NodePaths.under(Path.of("/var/lib/rancher/k3s")),
                 new KubeletConfig.Network(
-                        "10.43.0.10", "cluster.local", "10.42.0.0/16", "10.43.0.0/16", "/etc/resolv.conf"),
+                        "10.43.0.10",
+                        "cluster.local",
+                        "10.42.0.0/16",
+                        "10.43.0.0/16",
+                        "/etc/resolv.conf",
+                        "/etc/resolv.conf",
+                        Optional.of(OverlayConfig.Backend.VXLAN),
+                        true,
+                        true),
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
                 new KubeletConfig.Listener(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)),

@@ -23,15 +23,6 @@ public record ProxyConfig(
         externalAddresses = List.copyOf(externalAddresses);
     }
 
-    public ProxyConfig(
-            String nodeName,
-            String nodeAddress,
-            List<String> externalAddresses,
-            String clusterCidr,
-            Optional<ClusterDns> clusterDns) {
-        this(nodeName, nodeAddress, externalAddresses, clusterCidr, clusterDns, true);
-    }
-
     /** The cluster DNS address and the local listener to which its UDP and TCP port 53 is redirected. */
     public record ClusterDns(String serviceAddress, String localAddress, int localPort) {
         static final int PORT = 53;

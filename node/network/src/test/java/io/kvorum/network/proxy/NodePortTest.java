@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Connections to node ports through the kernel, to a web server in a pod. */
 class NodePortTest {
     private static final ProxyConfig CONFIG =
-            new ProxyConfig("node", NodeWithPod.NODE, List.of(), "10.42.0.0/16", Optional.empty());
+            new ProxyConfig("node", NodeWithPod.NODE, List.of(), "10.42.0.0/16", Optional.empty(), true);
 
     private NodeWithPod hosts;
 

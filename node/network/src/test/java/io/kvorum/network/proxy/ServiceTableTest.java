@@ -45,7 +45,7 @@ class ServiceTableTest {
             .build();
 
     private static List<String> listeners(List<String> externalAddresses) {
-        var node = new ProxyConfig("till", "10.0.0.9", externalAddresses, "10.42.0.0/16", Optional.empty());
+        var node = new ProxyConfig("till", "10.0.0.9", externalAddresses, "10.42.0.0/16", Optional.empty(), true);
         return new ServiceTable(node, Optional.empty(), endpoint -> true)
                 .rules(List.of(WEB), List.of(), _ -> {})
                 .getFirst()
@@ -86,7 +86,7 @@ class ServiceTableTest {
 
     @Test
     void serviceOfAnotherProxyGetsNoRules() {
-        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty());
+        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true);
         Service other = WEB.edit()
                 .editMetadata()
                 .addToLabels("service.kubernetes.io/service-proxy-name", "mesh")
@@ -127,7 +127,7 @@ class ServiceTableTest {
                 .withPort(8080)
                 .endPort()
                 .build();
-        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty());
+        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true);
         return new ServiceTable(
                         node,
                         Optional.of("a"),
@@ -173,7 +173,7 @@ class ServiceTableTest {
     }
 
     private static final ServiceTable TABLE = new ServiceTable(
-            new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty()),
+            new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true),
             Optional.empty(),
             _ -> true);
 

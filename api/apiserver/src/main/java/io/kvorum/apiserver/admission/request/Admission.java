@@ -15,10 +15,4 @@ public interface Admission {
      * @throws io.kvorum.apimachinery.status.ApiException if a plugin rejects the request
      */
     void check(AdmissionRequest request);
-
-    /** Runs mutation and validation together, for requests whose object is not stored: connections and bindings. */
-    default void admit(AdmissionRequest request) {
-        change(request);
-        check(request);
-    }
 }

@@ -1,6 +1,5 @@
 package io.kvorum.apiserver.admission.request;
 
-import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,13 +16,8 @@ public final class AdmissionContext {
      * @param fieldValidation empty, {@code Ignore}, {@code Warn} or {@code Strict}
      * @param deletion the DeleteOptions of a delete request, read-only; otherwise empty
      */
-    public record Options(boolean isDryRun, String fieldManager, String fieldValidation, ObjectNode deletion) {
-        public Options(boolean isDryRun, String fieldManager, String fieldValidation) {
-            this(isDryRun, fieldManager, fieldValidation, Tree.object());
-        }
-    }
+    public record Options(boolean isDryRun, String fieldManager, String fieldValidation, ObjectNode deletion) {}
 
-    private final String id;
     private final Options options;
     private final boolean isHeard;
     private final List<String> warnings = new ArrayList<>(0);
@@ -33,18 +27,10 @@ public final class AdmissionContext {
     private final ObjectVersions oldVersions = new ObjectVersions();
     private long webhookNanos;
 
-    /**
-     * @param id the request's Audit-ID
-     * @param isHeard whether the client reads warnings
-     */
-    public AdmissionContext(String id, Options options, boolean isHeard) {
-        this.id = id;
+    /** @param isHeard whether the client reads warnings */
+    public AdmissionContext(Options options, boolean isHeard) {
         this.options = options;
         this.isHeard = isHeard;
-    }
-
-    public String id() {
-        return id;
     }
 
     public Options options() {

@@ -2,6 +2,7 @@ package io.kvorum.apiserver.admission.dynamic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.admission.request.AdmissionContext;
@@ -61,7 +62,7 @@ class RequestVersionsTest {
                         "{'apiVersion':'example.com/v2','kind':'Door','metadata':{'name':'front'},'at':'a'}"),
                 null,
                 new Caller("ann", "", List.of(), Map.of()),
-                new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true));
+                new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true));
     }
 
     @Test

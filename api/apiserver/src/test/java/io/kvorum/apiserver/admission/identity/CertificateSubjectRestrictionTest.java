@@ -2,6 +2,7 @@ package io.kvorum.apiserver.admission.identity;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apiserver.admission.request.AdmissionContext;
@@ -39,7 +40,7 @@ class CertificateSubjectRestrictionTest {
                                         .formatted(signer, request)),
                         null,
                         caller,
-                        new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true)));
+                        new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true)));
     }
 
     private static String requestFor(String subject) throws Exception {

@@ -3,6 +3,7 @@ package io.kvorum.apiserver.admission.podsecurity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.request.AdmissionContext;
@@ -43,7 +44,7 @@ class PodSecurityTest {
                 object,
                 old,
                 new Caller("alice", "", List.of(), Map.of()),
-                new AdmissionContext("id", new AdmissionContext.Options(false, "", ""), true));
+                new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true));
         plugin.check(request);
         return request;
     }

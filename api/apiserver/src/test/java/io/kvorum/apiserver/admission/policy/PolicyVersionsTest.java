@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.admission.request.AdmissionContext;
@@ -83,7 +84,7 @@ class PolicyVersionsTest {
                 changed,
                 changed.deepCopy(),
                 new Caller("ann", "", List.of(), Map.of()),
-                new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true));
+                new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
 import io.kvorum.apiserver.admission.request.AdmissionContext;
@@ -61,7 +62,7 @@ class StoredPoliciesTest {
                 FakeClusterObjects.json("{'metadata':{'name':'m','namespace':'web'}}"),
                 null,
                 new Caller("ann", "", List.of(), Map.of()),
-                new AdmissionContext("1", new AdmissionContext.Options(false, "", ""), true));
+                new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true));
     }
 
     @ParameterizedTest
