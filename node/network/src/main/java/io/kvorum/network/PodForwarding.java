@@ -52,7 +52,7 @@ public final class PodForwarding implements AutoCloseable {
         task.start();
     }
 
-    private void ensure() throws NetworkUpdateFailed {
+    private void ensure() {
         settings.ensure();
         try {
             masquerade();

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
@@ -20,6 +21,7 @@ import io.kvorum.network.PendingChanges;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import io.kvorum.network.policy.StartingPods.Starting;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +163,7 @@ public final class NetworkPolicies implements AutoCloseable {
         changes.signal(); // The API server may have reported its deletion earlier.
     }
 
-    private void syncOnChange() throws InterruptedException, NetworkUpdateFailed {
+    private void syncOnChange() throws InterruptedException {
         if (changes.await(task, CHECK_INTERVAL) || isRemoved()) {
             changes.gather(Duration.ofMillis(gatherMillis));
             long begin = System.nanoTime();
@@ -181,15 +183,16 @@ public final class NetworkPolicies implements AutoCloseable {
         return true;
     }
 
-    private void apply() throws InterruptedException, NetworkUpdateFailed {
+    private void apply() throws InterruptedException {
         List<Starting> waiting = starting.all();
         try {
             NftRuleset wanted = wanted(waiting);
-            load(loaded == null ? wanted.whole() : wanted.changeFrom(loaded));
+            String script = loaded == null ? wanted.whole() : wanted.changeFrom(loaded);
+            loaded = null; // After a failure, the next attempt replaces the whole table.
+            load(script);
             loaded = wanted;
             waiting.forEach(each -> each.inForce().countDown());
-        } catch (RuntimeException failure) {
-            loaded = null; // The next attempt replaces the whole table.
+        } catch (CommandFailed | UncheckedIOException | KubernetesClientException failure) {
             throw new NetworkUpdateFailed(
                     "failed to load the network policy rules, so new pods that a policy selects do not start "
                             + "(--disable-network-policy turns policies off)",
@@ -198,7 +201,7 @@ public final class NetworkPolicies implements AutoCloseable {
     }
 
     /** Computes the desired rules. Throws while pods and namespaces cannot be listed; the loaded rules then stay unchanged. */
-    private NftRuleset wanted(List<Starting> waiting) throws InterruptedException, NetworkUpdateFailed {
+    private NftRuleset wanted(List<Starting> waiting) throws InterruptedException {
         List<NetworkPolicy> all = policies.all();
         if (all.isEmpty()) {
             return PolicyTable.NONE;

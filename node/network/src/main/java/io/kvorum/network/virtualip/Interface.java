@@ -1,5 +1,6 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.network.NetworkUpdateFailed;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -17,12 +18,12 @@ record Interface(String name, int index, String hardware) {
     private static final int MAC_BYTES = 6;
     private static final short AF_PACKET = 17;
 
-    /** @throws IllegalStateException when no interface has the address now */
+    /** @throws NetworkUpdateFailed when no interface has the address now */
     static Interface with(InetAddress nodeAddress) {
         try {
             NetworkInterface found = NetworkInterface.getByInetAddress(nodeAddress);
             if (found == null) {
-                throw new IllegalStateException(
+                throw new NetworkUpdateFailed(
                         "no interface has the node's address " + nodeAddress.getHostAddress() + " at the moment");
             }
             return new Interface(
@@ -33,7 +34,7 @@ record Interface(String name, int index, String hardware) {
                             .map(HexFormat.of()::formatHex)
                             .orElse(""));
         } catch (SocketException e) {
-            throw new IllegalStateException("failed to list the network interfaces", e);
+            throw new NetworkUpdateFailed("failed to list the network interfaces", e);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.model.EnvironmentFailed;
+
 /** The kernel rejected an operation on a virtual IP address. */
-final class KernelCallFailed extends RuntimeException {
+final class KernelCallFailed extends EnvironmentFailed {
     private static final int EPERM = 1;
     private static final int ENODEV = 19;
 

@@ -1,5 +1,6 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.NetworkUpdateFailed;
 import java.net.InetAddress;
@@ -70,14 +71,14 @@ public final class VirtualAddresses implements AutoCloseable {
         looks.offer(true);
     }
 
-    private void renewAndWait() throws InterruptedException, NetworkUpdateFailed {
+    private void renewAndWait() throws InterruptedException {
         boolean holdsAny = renew();
         task.progressed();
         task.idle(() -> holdsAny ? looks.poll(RENEWAL.toMillis(), TimeUnit.MILLISECONDS) : looks.take());
     }
 
     /** @return whether this node should hold any addresses */
-    private synchronized boolean renew() throws NetworkUpdateFailed {
+    private synchronized boolean renew() {
         if (isReleased) {
             return false;
         }
@@ -87,7 +88,7 @@ public final class VirtualAddresses implements AutoCloseable {
             for (InetAddress address : now) {
                 renew(address);
             }
-        } catch (RuntimeException failure) {
+        } catch (EnvironmentFailed failure) {
             device = null;
             throw new NetworkUpdateFailed("failed to assign the virtual IP addresses to this node", failure);
         }

@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,18 +30,22 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Injects faults into the background tasks of a server with embedded etcd and of an agent. */
+/** Injects faults into the background tasks of a server with embedded etcd, its agent, and a separate server with SQLite. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackgroundTasksTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String SERVER = "h1";
     private static final String AGENT = "h2";
+    private static final String SQLITE_SERVER = "h3";
     private static final List<String> HOSTS = List.of(SERVER, AGENT);
     /** A task without which a node cannot run pods. */
     private static final String RELIST = "runtime-relist";
 
+    /** The tasks that end when their work is done. */
+    private static final Set<String> FINITE_TASKS = Set.of("watch-cache-preload", "peer-discovery");
+
     @RegisterExtension
-    private static final Lab LAB = new Lab("faults", "10.177.0", 2);
+    private static final Lab LAB = new Lab("faults", "10.177.0", 3);
 
     @TempDir
     private static Path sockets;
@@ -49,7 +55,10 @@ class BackgroundTasksTest {
     @BeforeAll
     static void start() throws IOException, URISyntaxException {
         server = OneServer.on(LAB);
-        spawn(SERVER, server.serverCommand("--cluster-init", "--disable=traefik"));
+        spawn(
+                SERVER,
+                server.serverCommand("--cluster-init", "--disable=traefik", "--virtual-ip", LAB.subnet() + ".100"));
+        spawn(SQLITE_SERVER, server.serverCommand("--disable-agent"));
         server.awaitReady();
         spawn(AGENT, server.agentCommand());
         awaitReadyCondition(AGENT, "True .*");
@@ -130,20 +139,36 @@ class BackgroundTasksTest {
     @Test
     @Order(2)
     void everyTaskReportsAnExceptionAndRecovers() {
-        var onAgent = CompletableFuture.supplyAsync(() -> failEachTask(AGENT), Thread::startVirtualThread);
-        List<String> problems = new ArrayList<>(failEachTask(SERVER));
+        var onAgent = CompletableFuture.supplyAsync(
+                () -> failEachTask(AGENT, RELIST, "pod-worker", "service-proxy", "load-balancer"),
+                Thread::startVirtualThread);
+        List<String> problems = new ArrayList<>(
+                failEachTask(SERVER, RELIST, "pod-worker", "service-proxy", "scheduler", "virtual-addresses"));
         problems.addAll(onAgent.join());
 
         assertThat(problems).isEmpty();
         awaitHealthy();
     }
 
+    @Test
+    @Order(2)
+    void everyTaskOfASqliteServerReportsAnExceptionAndRecovers() {
+        assertThat(failEachTask(SQLITE_SERVER, "sql-writer", "sqlite-checkpoint"))
+                .isEmpty();
+
+        k3s(SQLITE_SERVER, "kubectl", "create", "namespace", "after").expectSuccess();
+        awaitMatch(
+                () -> k3s(SQLITE_SERVER, "kubectl", "-n", "after", "get", "serviceaccounts", "-o", "name")
+                        .out()
+                        .strip(),
+                "serviceaccount/default");
+    }
+
     /** Uses one instance of each name, and returns the problems. */
-    private static List<String> failEachTask(String host) {
+    private static List<String> failEachTask(String host, String... permanentTasks) {
         List<String> names = send(host, "list", "").lines().toList();
         System.out.println("the tasks of " + host + ": " + names);
-        assertThat(names)
-                .contains(RELIST, "pod-worker", "service-proxy", host.equals(SERVER) ? "scheduler" : "load-balancer");
+        assertThat(names).contains(permanentTasks);
         List<String> problems = new ArrayList<>();
         for (String name : names) {
             for (String command : List.of("fail", "release")) {
@@ -153,6 +178,10 @@ class BackgroundTasksTest {
                 }
             }
         }
+        var ended = new TreeSet<>(names);
+        send(host, "list", "").lines().forEach(ended::remove);
+        ended.removeAll(FINITE_TASKS);
+        ended.forEach(name -> problems.add("%s on %s has ended%n".formatted(name, host)));
         return problems;
     }
 
@@ -235,7 +264,7 @@ class BackgroundTasksTest {
         return server.kubectl("get", "--raw", path);
     }
 
-    private static Shell.Outcome k3s(String host, String command) {
+    private static Shell.Outcome k3s(String host, String... command) {
         return LAB.exec(host, LIMIT, Distribution.command("k3s", command));
     }
 
