@@ -59,6 +59,7 @@ import io.kvorum.server.store.ServerFiles;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.snapshots.UpgradeSnapshot;
 import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodePasswords;
 import io.kvorum.supervisor.NodeTunnels;
@@ -138,6 +139,14 @@ public final class Server implements AutoCloseable {
             close();
             Thread.currentThread().interrupt();
             throw new OperatorError("interrupted while starting", e);
+        } catch (StoreException.Stopped e) {
+            try {
+                // Reports the cause with its remedy, for example that this server was removed while it was off.
+                serverStore().rejectStopped();
+            } finally {
+                closeUninterrupted();
+            }
+            throw e;
         } catch (RuntimeException e) {
             closeUninterrupted();
             throw e;
