@@ -181,6 +181,11 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     }
 
     private void write(Service service, PortAssignment.Outcome outcome) {
+        Given last = given.get(ObjectKey.of(service));
+        if (last != null && revision(service) < last.revision()) {
+            // The cache lacks the last write, and perhaps another controller's. Their events start the next assignment.
+            return;
+        }
         List<String> before = PortAssignment.addresses(service);
         if (before.equals(outcome.addresses())) {
             tell(service, outcome);
