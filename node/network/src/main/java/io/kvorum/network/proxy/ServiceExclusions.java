@@ -29,11 +29,15 @@ final class ServiceExclusions {
             excludedServices.clear();
             excludedSlices.clear();
             return result;
-        } catch (RuntimeException _) {
+        } catch (RuntimeException failure) {
             var _ = translation.apply(List.of(), List.of()); // throws if no object is the cause
             List<Service> usable = excludedServices.filter(services, service -> {
                 var _ = translation.apply(List.of(service), List.of());
             });
+            if (usable.isEmpty()) {
+                // Even the API server's Service fails, so this is a bug. The loaded rules stay.
+                throw failure;
+            }
             Map<ObjectKey, List<Service>> byKey = usable.stream().collect(Collectors.groupingBy(ObjectKey::of));
             return translation.apply(usable, excludedSlices.filter(slices, slice -> {
                 var _ = translation.apply(

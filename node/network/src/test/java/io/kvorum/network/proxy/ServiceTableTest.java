@@ -85,6 +85,19 @@ class ServiceTableTest {
     }
 
     @Test
+    void exceptionThatEveryServiceCausesIsThrown() {
+        var bug = new IllegalStateException("bug");
+
+        assertThatThrownBy(() -> new ServiceExclusions().translate(List.of(WEB), List.of(), (services, _) -> {
+                    if (services.isEmpty()) {
+                        return List.of();
+                    }
+                    throw bug;
+                }))
+                .isSameAs(bug);
+    }
+
+    @Test
     void serviceOfAnotherProxyGetsNoRules() {
         var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true);
         Service other = WEB.edit()
