@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -41,8 +40,8 @@ class BackgroundTasksTest {
     /** A task without which a node cannot run pods. */
     private static final String RELIST = "runtime-relist";
 
-    /** The tasks that end when their work is done. */
-    private static final Set<String> FINITE_TASKS = Set.of("watch-cache-preload", "peer-discovery");
+    /** Ends when its socket is closed. The next request to the agent's kubelet starts it again. */
+    private static final String TUNNEL_LISTENER = "node-tunnel-listener";
 
     @RegisterExtension
     private static final Lab LAB = new Lab("faults", "10.177.0", 3);
@@ -180,7 +179,7 @@ class BackgroundTasksTest {
         }
         var ended = new TreeSet<>(names);
         send(host, "list", "").lines().forEach(ended::remove);
-        ended.removeAll(FINITE_TASKS);
+        ended.remove(TUNNEL_LISTENER);
         ended.forEach(name -> problems.add("%s on %s has ended%n".formatted(name, host)));
         return problems;
     }
