@@ -207,9 +207,19 @@ final class RunbookTest {
     @Order(7)
     void scheduledSnapshotsGoToTheBucketAndTenAreKept() {
         kubectl("create configmap before-the-snapshot --from-literal=a=b");
+        // A scheduled snapshot before the restart would stay on the host, and none would be missed.
+        Await.until(
+                "a time between two scheduled snapshots",
+                Duration.ofMinutes(5),
+                () -> {
+                    long sinceScheduled = Instant.now().getEpochSecond() % (6 * 3600);
+                    return sinceScheduled > 30 && sinceScheduled < 6 * 3600 - 240;
+                },
+                () -> Instant.now().toString());
         // as if the schedule had run for days, and this server had missed its last time
         root(h(1), """
             cd /var/lib/rancher/k3s/server/db/snapshots
+            rm -f etcd-snapshot-h1-*
             for i in $(seq 12); do
               cp on-demand-h1-* etcd-snapshot-h1-$(($(date +%s) - 3600 * (2 + 6 * i)))
             done
