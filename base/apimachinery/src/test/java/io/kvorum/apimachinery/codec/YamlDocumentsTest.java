@@ -3,6 +3,7 @@ package io.kvorum.apimachinery.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class YamlDocumentsTest {
@@ -18,6 +19,13 @@ final class YamlDocumentsTest {
                 .hasToString("[{\"defaultMode\":420,\"zero\":0,\"port\":80,\"quoted\":\"0644\"}]");
         assertThat(YamlDocuments.read("[yes, off, 'yes', yesterday]"))
                 .hasToString("[[true,false,\"yes\",\"yesterday\"]]");
+    }
+
+    @Test
+    void invalidEscapeSequenceIsRejected() {
+        for (String yaml : List.of("a: \"\\x", "a: \"\\UFFFFFFFF\"")) {
+            assertThatThrownBy(() -> YamlDocuments.read(yaml)).hasMessageContaining("invalid escape sequence");
+        }
     }
 
     @Test
