@@ -51,7 +51,7 @@ public final class NumericTokenCorrection implements AutoCloseable {
             return loaded instanceof Number number && !number.toString().equals(password)
                     ? Optional.of(number.toString())
                     : Optional.empty();
-        } catch (YamlEngineException noYaml) {
+        } catch (YamlEngineException | NumberFormatException noYaml) {
             return Optional.empty();
         }
     }

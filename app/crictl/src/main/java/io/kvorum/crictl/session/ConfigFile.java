@@ -54,7 +54,7 @@ public final class ConfigFile {
             return new ConfigFile(values);
         } catch (NoSuchFileException absent) {
             return empty();
-        } catch (IOException | YamlEngineException failure) {
+        } catch (IOException | YamlEngineException | NumberFormatException failure) {
             throw new Failure("cannot read the configuration %s: %s".formatted(file, failure.getMessage()));
         }
     }

@@ -33,7 +33,7 @@ public final class DataDirectory {
                 return Path.of(directory);
             }
             return USUAL;
-        } catch (IOException | YamlEngineException unreadable) {
+        } catch (IOException | YamlEngineException | NumberFormatException unreadable) {
             return USUAL;
         }
     }

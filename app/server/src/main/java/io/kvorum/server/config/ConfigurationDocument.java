@@ -65,7 +65,7 @@ final class ConfigurationDocument {
                 .build();
         try {
             return new Compose(settings).composeString(text);
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             String reason = String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ");
             throw wrong("%s is not valid YAML: %s".formatted(file, reason));
         }

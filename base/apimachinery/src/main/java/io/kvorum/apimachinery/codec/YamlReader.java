@@ -38,7 +38,7 @@ final class YamlReader {
         try {
             Composer composer = composer(yaml);
             return composer.hasNext() ? document(composer.next()) : new Document(NODES.nullNode(), List.of());
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             throw unreadable(e);
         }
     }
@@ -58,7 +58,7 @@ final class YamlReader {
                 }
             }
             return documents;
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             throw unreadable(e);
         }
     }
@@ -69,7 +69,9 @@ final class YamlReader {
     }
 
     private static Document.Unreadable unreadable(RuntimeException cause) {
-        return new Document.Unreadable("error converting YAML to JSON: " + cause.getMessage());
+        // The scanner lets this exception escape for a truncated or too large hexadecimal escape.
+        String reason = cause instanceof NumberFormatException ? "invalid escape sequence" : cause.getMessage();
+        return new Document.Unreadable("error converting YAML to JSON: " + reason);
     }
 
     private Composer composer(byte[] yaml) {

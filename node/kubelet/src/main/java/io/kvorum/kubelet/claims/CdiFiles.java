@@ -96,7 +96,7 @@ record CdiFiles(List<Path> directories) {
         try {
             Object content = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
             return JSON.valueToTree(content);
-        } catch (YamlEngineException | JacksonException | CharacterCodingException malformed) {
+        } catch (YamlEngineException | NumberFormatException | JacksonException | CharacterCodingException malformed) {
             LOG.atWarn().addKeyValue("file", file).setCause(malformed).log("failed to read a CDI spec file");
             return JSON.createObjectNode();
         } catch (NoSuchFileException gone) {

@@ -97,7 +97,7 @@ public final class KubeletFiles {
                 default -> throw new OperatorError(file + " must contain a KubeletConfiguration");
             }
             return settings;
-        } catch (IOException | YamlEngineException e) {
+        } catch (IOException | YamlEngineException | NumberFormatException e) {
             throw new OperatorError(
                     "cannot read the kubelet configuration in %s: %s".formatted(file, e.getMessage()), e);
         }

@@ -65,7 +65,7 @@ final class RegistriesFile {
             return new Reading(Registries.NONE, List.of());
         } catch (IOException e) {
             complaints.add("is ignored: it cannot be read: " + e.getMessage());
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             String reason = String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ");
             complaints.add("is ignored: it is not valid YAML: " + reason);
         }

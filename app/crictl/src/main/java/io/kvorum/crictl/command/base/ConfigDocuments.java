@@ -51,7 +51,7 @@ public final class ConfigDocuments {
                 throw new Failure("%s must be a mapping".formatted(file));
             }
             ProtoTree.fill(config, fields, file.toString());
-        } catch (IOException | YamlEngineException failure) {
+        } catch (IOException | YamlEngineException | NumberFormatException failure) {
             throw new Failure("%s cannot be read: %s".formatted(file, failure.getMessage()));
         }
     }
