@@ -97,7 +97,7 @@ public final class Registry implements AutoCloseable {
         this.ownership = new FieldOwnership(kinds);
         this.clock = clock;
         this.serviceRanges = configuration.serviceRanges();
-        Transactions transactions = new Transactions(store, cache, configuration.seal(), storeRequests);
+        Transactions transactions = new Transactions(store, cache, configuration.seal(), storeRequests, clock);
         ResourceQuotas quotas =
                 new ResourceQuotas(kinds, this::format, reader, transactions, configuration.seal(), clock);
         this.quotaUpkeep = new QuotaReconciler(quotas);

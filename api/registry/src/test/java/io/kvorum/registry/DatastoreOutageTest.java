@@ -2,6 +2,7 @@ package io.kvorum.registry;
 
 import static io.kvorum.registry.Cluster.configMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.config.EngineConfig;
@@ -39,6 +40,10 @@ class DatastoreOutageTest {
     /** A store that does not respond during a simulated outage. */
     private static final class OutsideStore extends ForwardingStore {
         private volatile boolean isAway;
+        /** As in embedded etcd, where serializable reads need no quorum. */
+        private volatile boolean hasReplica;
+
+        private volatile boolean hasWaitedForLeader;
 
         private OutsideStore(Store store) {
             super(store);
@@ -52,7 +57,10 @@ class DatastoreOutageTest {
 
         @Override
         public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
-            rejectWhileAway();
+            if (consistency == Consistency.LINEARIZABLE || !hasReplica) {
+                hasWaitedForLeader |= isAway;
+                rejectWhileAway();
+            }
             return super.range(range, consistency);
         }
 
@@ -107,6 +115,16 @@ class DatastoreOutageTest {
                         .seek(cluster.path(cluster.configMaps, "a"), "")
                         .staleSince())
                 .isNull();
+    }
+
+    @Test
+    void writeToAMissingObjectIsRejectedWithoutWaitingForALeader() {
+        store.hasReplica = true;
+        store.isAway = true;
+
+        assertThatThrownBy(() -> cluster.update(cluster.configMaps, "b", _ -> configMap("b", "1")))
+                .hasMessageContaining("the database does not answer");
+        assertThat(store.hasWaitedForLeader).isFalse();
     }
 
     @Test

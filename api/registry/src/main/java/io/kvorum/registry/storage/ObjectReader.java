@@ -43,7 +43,7 @@ public final class ObjectReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** An election takes less than this. Reads wait for a leader until it has been missing for this long. */
-    private static final Duration ELECTION = Duration.ofSeconds(2);
+    static final Duration ELECTION = Duration.ofSeconds(2);
 
     /** The time to wait for a committed revision that the watch cache has not yet processed, as on a busy host. */
     private static final Duration CACHE_LAG = Duration.ofSeconds(30);

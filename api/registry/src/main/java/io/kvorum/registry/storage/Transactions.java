@@ -16,6 +16,8 @@ import io.kvorum.registry.request.ValueEncryption.Sealed;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,16 +28,21 @@ public final class Transactions {
     /** The maximum number of attempts when the encryption keys change during a write. They change only a few times in a row. */
     private static final int SEAL_TRIES = 10;
 
+    private static final Duration QUORUM_CHECK = Duration.ofMillis(100);
+
     private final Store store;
     private final WatchCache cache;
     private final ValueEncryption seal;
     private final StoreRequests requests;
+    private final InstantSource clock;
 
-    public Transactions(Store store, WatchCache cache, ValueEncryption seal, StoreRequests requests) {
+    public Transactions(
+            Store store, WatchCache cache, ValueEncryption seal, StoreRequests requests, InstantSource clock) {
         this.cache = cache;
         this.store = store;
         this.seal = seal;
         this.requests = requests;
+        this.clock = clock;
     }
 
     /** Result of a conditional write. */
@@ -71,6 +78,9 @@ public final class Transactions {
         if (cached != null) {
             return cached;
         }
+        if (consistency == Consistency.LINEARIZABLE) {
+            rejectWithoutQuorum();
+        }
         List<KeyValue> items = requests.timed(
                         StoreRequests.Operation.GET,
                         key,
@@ -78,6 +88,15 @@ public final class Transactions {
                 .answer()
                 .items();
         return items.isEmpty() ? null : stored(items.getFirst());
+    }
+
+    /** A linearizable read waits for a leader until its deadline, which is useful only during an election. */
+    private void rejectWithoutQuorum() {
+        if (store.leaderlessSince()
+                .filter(since -> since.plus(ObjectReader.ELECTION).isBefore(clock.instant()))
+                .isPresent()) {
+            store.readBarrier(QUORUM_CHECK);
+        }
     }
 
     /** As {@link #read} for an unreadable object: returns a placeholder that has only its name. */
