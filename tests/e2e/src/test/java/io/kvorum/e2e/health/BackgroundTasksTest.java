@@ -125,6 +125,9 @@ class BackgroundTasksTest {
         assertThat(server.tryKubectl("get", "--raw", "/api/v1/nodes/h2/proxy/healthz")
                         .expectFailure())
                 .contains(RELIST + ": hung");
+        assertThat(LAB.exec(AGENT, LIMIT, List.of("curl", "-s", "http://127.0.0.1:10248/healthz"))
+                        .out())
+                .contains(RELIST + ": hung");
         assertThat(List.of(raw("/livez"), raw("/readyz"), raw("/ping"))).containsExactly("ok", "ok", "pong");
     }
 

@@ -51,6 +51,9 @@ final class CommandsTestedElsewhere {
                         "kubectl apply -f /var/lib/rancher/k3s/data/current/monitoring/rbac.yaml",
                         "kubectl get secret -n kube-system prometheus-token -o 'jsonpath={.data.token}' | base64 -d >token")
                 .forEach(command -> reasons.put(command, "ClusterAlertsTest applies this file and uses its token"));
+        Stream.of("kubectl get --raw /healthz", "http://127.0.0.1:10248/healthz")
+                .forEach(command -> reasons.put(command, "BackgroundTasksTest requests it with a broken task"));
+        reasons.put("k3s --version", "the tests of the release run it");
         reasons.put("--edge-failover", "EdgeFailOverTest sets it on all servers");
         reasons.put("CRON_TZ=Europe/Vienna", "the snapshot schedule tests use it");
         reasons.put("http://USER:PASSWORD@HOST:PORT", "the S3 tests use a proxy with a password");
