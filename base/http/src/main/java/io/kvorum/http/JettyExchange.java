@@ -123,7 +123,7 @@ final class JettyExchange implements Exchange {
             responseHeaders.add("Vary", "Accept-Encoding");
         }
         sendHeaders(status);
-        plain = new ResponseBody(response, callback, largeBuffers);
+        plain = new ResponseBody(response, completion(), largeBuffers);
         output = compresses ? new GZIPOutputStream(plain, GZIP_BUFFER_BYTES, true) : plain;
         return output;
     }
@@ -178,6 +178,15 @@ final class JettyExchange implements Exchange {
         } else {
             plain.abort(cause);
         }
+    }
+
+    private Callback completion() {
+        boolean hasUnreadBody = body == null
+                && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2
+                && !method().equals("GET")
+                && request.getLength() != 0
+                && !request.getHeaders().contains("Expect");
+        return hasUnreadBody ? Callback.from(() -> UnreadBody.discard(request, callback), callback::failed) : callback;
     }
 
     private void sendHeaders(int status) {

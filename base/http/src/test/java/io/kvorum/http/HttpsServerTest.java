@@ -27,6 +27,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -104,6 +105,37 @@ class HttpsServerTest {
 
         responses.forEach(response ->
                 assertThat(Arrays.mismatch(response.join().body(), content)).isEqualTo(-1));
+    }
+
+    @Test
+    void rejectionBeforeTheBodyIsReadDoesNotResetTheStream() throws Exception {
+        start(exchange -> exchange.respond(415, "text/plain", ascii("no")));
+        HttpClient client = client(HttpClient.Version.HTTP_2);
+        HttpRequest post = request("/")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[60_000]))
+                .build();
+
+        for (int i = 0; i < 300; i++) {
+            assertThat(client.send(post, BodyHandlers.ofString()).body()).isEqualTo("no");
+        }
+    }
+
+    @Test
+    void unreadBodyThatNeverEndsDoesNotKeepTheRequestOpen() throws Exception {
+        var responded = new CountDownLatch(1);
+        start(exchange -> {
+            exchange.respond(415, "text/plain", ascii("no"));
+            responded.countDown();
+        });
+        var endless = HttpRequest.BodyPublishers.fromPublisher(new SubmissionPublisher<>(), 100);
+        HttpClient client = client(HttpClient.Version.HTTP_2);
+
+        var _ = client.sendAsync(request("/").POST(endless).build(), BodyHandlers.ofString());
+        responded.await();
+
+        assertThat(server.stop(Duration.ofSeconds(30)))
+                .as("no request was left")
+                .isTrue();
     }
 
     @Test
