@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @KvorumTest(nodes = 3)
-@Execution(ExecutionMode.CONCURRENT)
 class InjectionTest {
     private static final Set<String> NAMESPACES = ConcurrentHashMap.newKeySet();
     static Kvorum ofClass;
@@ -36,6 +35,7 @@ class InjectionTest {
     }
 
     @RepeatedTest(6)
+    @Execution(ExecutionMode.CONCURRENT)
     void parallelTestsShareTheClusterButNotTheNamespace(KubernetesClient client, Kvorum kvorum) {
         Samples.create(client, Samples.configMap("same-name"));
 

@@ -14,13 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+// Only the methods are concurrent: a concurrent class would change the default kubeconfig while other classes run.
 @KvorumTest(nodes = 3)
-@Execution(ExecutionMode.CONCURRENT)
 class WorkloadsTest {
     KubernetesClient client;
     Kvorum kvorum;
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void podsOfADeploymentBecomeReadyAndAreGarbageCollected() {
         Samples.create(client, Samples.workload("Deployment", "web", "replicas: 4"));
         kvorum.await("deployment", "web").field("status.readyReplicas", 4);
@@ -36,6 +37,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void daemonSetRunsOnEveryNode() {
         Samples.create(client, Samples.workload("DaemonSet", "agent", ""));
 
@@ -43,6 +45,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void statefulSetGetsVolumesThatAreDeletedWithTheirClaims() {
         Samples.create(
                 client,
@@ -64,6 +67,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void jobCompletesWhenItsPodFinishes() {
         Samples.create(client, Samples.job("backup", "backoffLimit: 0"));
 
@@ -73,6 +77,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void jobFailsWhenItsPodFails() {
         Samples.create(client, Samples.job("backup", "backoffLimit: 0"));
 
@@ -83,6 +88,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void evictedPodIsReplaced() {
         Samples.create(client, Samples.workload("Deployment", "web", ""));
 
@@ -93,6 +99,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void unreadyPodMakesItsDeploymentUnavailable() {
         Samples.create(client, Samples.workload("Deployment", "web", ""));
         kvorum.await("deployment", "web").condition("Available");
@@ -105,6 +112,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void readinessGateKeepsAPodUnreadyUntilItsConditionIsSet() {
         Samples.create(client, Samples.pod("gated", "readinessGates: [{conditionType: example.com/open}]"));
         kvorum.await("pod", "gated").condition("ContainersReady");
@@ -117,6 +125,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void requestsThatNeedAContainerAreRejected() {
         Samples.create(client, Samples.pod("web", "restartPolicy: Always"));
         kvorum.await("pod", "web").condition("Ready");
@@ -125,6 +134,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void failedWaitShowsTheObjectAndItsEvents() {
         Samples.create(client, Samples.pod("picky", "nodeSelector: {disk: gold}"));
         kvorum.await("pod", "picky")
@@ -145,6 +155,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void failedWaitHidesTheDataOfASecret() {
         Samples.create(client, "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\ndata: {password: c2VjcmV0}");
 
@@ -155,6 +166,7 @@ class WorkloadsTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void unknownResourceIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> kvorum.await("deploymnt", "web").exists())
