@@ -1,5 +1,7 @@
 package io.kvorum.servicelb;
 
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -21,6 +23,14 @@ final class ClusterFixture {
 
     static LoadBalancerSettings offer(AddressPool pool) {
         return new LoadBalancerSettings(Set.of(6443), pool, Optional.empty());
+    }
+
+    static Namespace namespace() {
+        return new NamespaceBuilder()
+                .withNewMetadata()
+                .withName("shop")
+                .endMetadata()
+                .build();
     }
 
     static Node node(String name, String address) {

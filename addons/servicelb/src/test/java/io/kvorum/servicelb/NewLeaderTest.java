@@ -2,7 +2,6 @@ package io.kvorum.servicelb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
@@ -45,11 +44,7 @@ class NewLeaderTest {
     void servicesKeepTheirAddressesUntilTheNodesAreKnown() throws InterruptedException {
         try (KubernetesClient people = Clients.inProcess(server, List.of())) {
             var api = new ObjectApi(people);
-            api.create(new NamespaceBuilder()
-                    .withNewMetadata()
-                    .withName("shop")
-                    .endMetadata()
-                    .build());
+            api.create(ClusterFixture.namespace());
             api.create(ClusterFixture.node("till", "10.0.0.9"));
             api.create(new ServiceBuilder(ClusterFixture.service("web", 80))
                     .withNewStatus()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
-import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -40,11 +39,7 @@ class ServiceLoadBalancerTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        api.create(new NamespaceBuilder()
-                .withNewMetadata()
-                .withName("shop")
-                .endMetadata()
-                .build());
+        api.create(ClusterFixture.namespace());
         balancer.start();
         assertThat(informers.start(Duration.ofSeconds(20))).isTrue();
     }

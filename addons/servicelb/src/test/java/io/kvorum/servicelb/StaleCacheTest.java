@@ -3,7 +3,6 @@ package io.kvorum.servicelb;
 import static io.kvorum.client.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -42,11 +41,7 @@ class StaleCacheTest {
                 var balancer = new ServiceLoadBalancer(
                         client, informers, ClusterFixture.OFFER, "test", InstantSource.system())) {
             var api = new ObjectApi(client);
-            api.create(new NamespaceBuilder()
-                    .withNewMetadata()
-                    .withName("shop")
-                    .endMetadata()
-                    .build());
+            api.create(ClusterFixture.namespace());
             api.create(ClusterFixture.service("web", 80));
             api.create(ClusterFixture.node("first", "10.0.0.1"));
             balancer.start();

@@ -2,7 +2,6 @@ package io.kvorum.servicelb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -41,11 +40,7 @@ class VirtualAddressesInUseTest {
         try (KubernetesClient client = Clients.inProcess(server, List.of());
                 var informers = new Informers(client)) {
             var api = new ObjectApi(client);
-            api.create(new NamespaceBuilder()
-                    .withNewMetadata()
-                    .withName("shop")
-                    .endMetadata()
-                    .build());
+            api.create(ClusterFixture.namespace());
             api.create(at("10.0.0.201", ClusterFixture.service("by-the-nodes", 80)));
             Service own = new ServiceBuilder(ClusterFixture.service("own", 443))
                     .editSpec()
