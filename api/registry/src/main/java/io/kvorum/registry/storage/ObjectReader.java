@@ -43,7 +43,7 @@ public final class ObjectReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** An election takes less than this. Reads wait for a leader until it has been missing for this long. */
-    static final Duration ELECTION = Duration.ofSeconds(2);
+    private static final Duration ELECTION = Duration.ofSeconds(2);
 
     /** The time to wait for a committed revision that the watch cache has not yet processed, as on a busy host. */
     private static final Duration CACHE_LAG = Duration.ofSeconds(30);
@@ -109,9 +109,7 @@ public final class ObjectReader {
     }
 
     private Present catchUp(StoreRequests.Operation operation, Key key) {
-        if (store.leaderlessSince()
-                .filter(since -> since.plus(ELECTION).isBefore(clock.instant()))
-                .isPresent()) {
+        if (isLeaderlessBeyondElection(store, clock)) {
             return stale();
         }
         try {
@@ -119,6 +117,12 @@ public final class ObjectReader {
         } catch (StoreException.NoQuorum e) {
             return stale();
         }
+    }
+
+    static boolean isLeaderlessBeyondElection(Store store, InstantSource clock) {
+        return store.leaderlessSince()
+                .filter(since -> since.plus(ELECTION).isBefore(clock.instant()))
+                .isPresent();
     }
 
     private Present stale() {

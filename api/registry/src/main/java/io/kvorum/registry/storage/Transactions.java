@@ -92,15 +92,14 @@ public final class Transactions {
 
     /** A linearizable read waits for a leader until its deadline, which is useful only during an election. */
     private void rejectWithoutQuorum() {
-        if (store.leaderlessSince()
-                .filter(since -> since.plus(ObjectReader.ELECTION).isBefore(clock.instant()))
-                .isPresent()) {
+        if (ObjectReader.isLeaderlessBeyondElection(store, clock)) {
             store.readBarrier(QUORUM_CHECK);
         }
     }
 
     /** As {@link #read} for an unreadable object: returns a placeholder that has only its name. */
     public @Nullable StoredObject readUnreadable(ObjectPath path) {
+        rejectWithoutQuorum();
         List<KeyValue> items = store.range(new Operation.Range(KeyRange.single(path.key())), Consistency.LINEARIZABLE)
                 .answer()
                 .items();
