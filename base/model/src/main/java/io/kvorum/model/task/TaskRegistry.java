@@ -28,6 +28,10 @@ public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
             Thread.setDefaultUncaughtExceptionHandler(registry);
             // Reading a task's health logs a hang.
             BackgroundTask.named("hang-check").every(HANG_CHECK_INTERVAL).start(registry::all);
+            BackgroundTask.named("carrier-watchdog")
+                    .every(CarrierWatchdog.INTERVAL)
+                    .onPlatformThread()
+                    .start(new CarrierWatchdog(CarrierWatchdog.INTERVAL)::check);
             return registry;
         });
     }

@@ -1,0 +1,57 @@
+package io.kvorum.model.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class CarrierWatchdogTest {
+    private static final CompletableFuture<Integer> RELEASE = new CompletableFuture<>();
+
+    /** A virtual thread keeps its carrier while it initializes this class or waits for that. */
+    private static final class Blocking {
+        static final int VALUE = RELEASE.join();
+
+        static void load() {
+            assertThat(VALUE).isOne();
+        }
+    }
+
+    @Test
+    void deadlockOfAllCarriersEndsAndTheAddedCarriersAreRemoved() throws Exception {
+        var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        int carriers = scheduler.getParallelism();
+        var mounted = new CountDownLatch(carriers);
+        for (int i = 0; i < carriers + 10; i++) {
+            Threads.start("loader", () -> {
+                mounted.countDown();
+                Blocking.load();
+            });
+        }
+        var watchdog = new CarrierWatchdog(Duration.ofSeconds(1));
+        try {
+            mounted.await();
+            Thread releaser = Threads.start("releaser", () -> RELEASE.complete(1));
+            assertThat(releaser.join(Duration.ofMillis(200)))
+                    .as("ran without a carrier")
+                    .isFalse();
+
+            while (!RELEASE.isDone()) {
+                watchdog.check();
+            }
+        } finally {
+            RELEASE.complete(1);
+        }
+
+        while (scheduler.getParallelism() > carriers && !Thread.interrupted()) {
+            watchdog.check();
+        }
+        assertThat(scheduler.getParallelism()).isEqualTo(carriers);
+    }
+}
