@@ -26,6 +26,10 @@ class ClosedLoopTest {
             };
 
             ClosedLoop.Outcome<Long> outcome = run(caller, Duration.ofMillis(50));
+            // On a busy host, the client's thread may not run within a short window.
+            for (int millis = 200; millis < 20_000 && outcome.latencies().size() == 0; millis *= 4) {
+                outcome = run(caller, Duration.ofMillis(millis));
+            }
 
             assertThat(most).hasValue(1);
             assertThat(outcome.latencies().size()).isPositive();
