@@ -79,7 +79,8 @@ public record ApiSettings(
                                 .map(Path::of)
                                 .map(PodSecuritySettings::read)
                                 .orElse(PodSecuritySettings.NONE),
-                        settings.advertised().getAddress().isLoopbackAddress()),
+                        settings.advertised().getAddress().isLoopbackAddress(),
+                        settings::isClusterAddress),
                 new AuthenticationArguments(arguments),
                 new AuditArguments(arguments));
     }

@@ -1,10 +1,13 @@
 package io.kvorum.controlplane;
 
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.TlsRules;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Settings of one server's control plane.
@@ -13,6 +16,7 @@ import java.util.OptionalLong;
  * @param nodeName the name of the node that it runs on
  * @param peer the address at which other etcd members reach this one
  * @param advertised the address at which clients reach the API server
+ * @param isVirtualAddress tells whether an address is the virtual IP or in its pool
  */
 public record ControlPlaneSettings(
         Path directory,
@@ -20,6 +24,7 @@ public record ControlPlaneSettings(
         InetSocketAddress peer,
         InetSocketAddress advertised,
         ClusterNetwork network,
+        Predicate<IpNetwork> isVirtualAddress,
         FailoverProfile failOver,
         Arguments arguments) {
     /** The etcd peer port. Only tests use another one. */
@@ -34,6 +39,14 @@ public record ControlPlaneSettings(
             etcd = Map.copyOf(etcd);
             controllers = Map.copyOf(controllers);
         }
+    }
+
+    /** A pod or Service network that contains this server's own address overlaps the site's network, so other hosts may be in it too. */
+    boolean isClusterAddress(IpNetwork address) {
+        IpNetwork own = IpNetwork.of(peer.getAddress());
+        return isVirtualAddress.test(address)
+                || Stream.of(network.clusterCidr(), network.serviceCidr())
+                        .anyMatch(range -> range.contains(address) && !range.contains(own));
     }
 
     Path storeDirectory() {

@@ -82,6 +82,7 @@ public final class LocalControlPlane implements AutoCloseable {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort()),
                 api,
                 ClusterNetwork.STANDARD,
+                _ -> false,
                 FailoverProfile.of(false),
                 ControlPlaneSettings.Arguments.NONE);
         StoreOrigin origin = StoreOrigin.of(directory, false);

@@ -92,8 +92,10 @@ public final class MemberRemoval implements AutoCloseable {
         return annotations == null ? "" : annotations.getOrDefault(name, "");
     }
 
+    /** Earlier releases let an agent write the annotation, but never the role label. */
     private static String memberOf(Node node) {
-        return annotation(node, MEMBER_ANNOTATION);
+        Map<String, String> labels = node.getMetadata().getLabels();
+        return labels != null && labels.containsKey(NodeRoles.ETCD) ? annotation(node, MEMBER_ANNOTATION) : "";
     }
 
     private static boolean isRemovalDue(Node node) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 public final class NodeRoles implements AutoCloseable {
     static final String ADDRESS_ANNOTATION = "etcd.k3s.cattle.io/node-address";
     private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
-    private static final String ETCD = "node-role.kubernetes.io/etcd";
+    static final String ETCD = "node-role.kubernetes.io/etcd";
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private final KubernetesClient client;

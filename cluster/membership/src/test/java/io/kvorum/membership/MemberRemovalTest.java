@@ -8,18 +8,23 @@ import io.kvorum.client.informer.Informers;
 import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberRemovalTest {
     private static final String NODE = """
             {"apiVersion": "v1", "kind": "Node", "metadata":
-             {"name": "h1", "resourceVersion": "7", "annotations": {"etcd.k3s.cattle.io/node-name": "h1-1"}}}""";
+             {"name": "h1", "resourceVersion": "7", "labels": {"node-role.kubernetes.io/etcd": "true"},
+               "annotations": {"etcd.k3s.cattle.io/node-name": "h1-1"}}}""";
     private static final String CONFLICT = """
             {"apiVersion": "v1", "kind": "Status", "status": "Failure", "reason": "Conflict", "code": 409}""";
 
     private final List<String> writes = new CopyOnWriteArrayList<>();
+    private volatile String node = NODE;
 
     /** Simulates a concurrent write to the Node just before the first write, as from a starting kubelet. */
     private void answer(Exchange exchange) throws IOException {
@@ -28,7 +33,7 @@ class MemberRemovalTest {
             writes.add(new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
             isConflict = writes.size() == 1;
         }
-        String answer = isConflict ? CONFLICT : NODE;
+        String answer = isConflict ? CONFLICT : node;
         exchange.respond(isConflict ? 409 : 200, "application/json", answer.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -41,5 +46,24 @@ class MemberRemovalTest {
         }
 
         assertThat(writes).hasSize(2).last().asString().contains("wrangler.cattle.io/managed-etcd-controller");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcd,false,h1-1", "etcd,true,h1-1", "worker,false,''", "worker,true,''"})
+    void onlyTheNodeOfAServerSelectsAMember(String role, boolean isDeleted, String expected) {
+        node = NODE.replace("kubernetes.io/etcd", "kubernetes.io/" + role)
+                .replace(
+                        "\"annotations\": {",
+                        isDeleted
+                                ? "\"deletionTimestamp\": \"2026-01-01T00:00:00Z\", \"annotations\": {"
+                                : "\"annotations\": {\"etcd.k3s.cattle.io/remove\": \"true\",");
+        List<String> removed = new ArrayList<>();
+        try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
+                var informers = new Informers(client);
+                var removal = new MemberRemoval(client, informers, (member, _) -> removed.add(member))) {
+            removal.look(new MemberRemoval.Change("h1", false));
+        }
+
+        assertThat(String.join("", removed)).isEqualTo(expected);
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.apiserver.admission;
 import io.kvorum.apiserver.admission.identity.CertificateRequester;
 import io.kvorum.apiserver.admission.identity.CertificateSignerAuthorization;
 import io.kvorum.apiserver.admission.identity.CertificateSubjectRestriction;
+import io.kvorum.apiserver.admission.identity.FieldRestriction;
 import io.kvorum.apiserver.admission.identity.NodeRestriction;
 import io.kvorum.apiserver.admission.identity.RbacEscalation;
 import io.kvorum.apiserver.admission.identity.ServiceAccountPlugin;
@@ -55,6 +56,7 @@ public final class AdmissionChain implements Admission {
                 new LimitRanger(objects),
                 new ServiceAccountPlugin(objects, chance),
                 new NodeRestriction(objects, authorizer),
+                new FieldRestriction(objects, authorizer, settings.isClusterAddress()),
                 new TaintNodesByCondition(),
                 new PodTopologyLabels(objects),
                 new PodSecurity(objects, settings.podSecurity()),

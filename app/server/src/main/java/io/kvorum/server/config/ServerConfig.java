@@ -7,6 +7,7 @@ import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.datastore.DatastoreSettings;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.servicelb.AddressPool;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.sql.endpoint.DatastoreFlags;
@@ -234,8 +235,16 @@ public record ServerConfig(
                 new InetSocketAddress(node.address(), ControlPlaneSettings.PEER_PORT),
                 new InetSocketAddress(listener.advertiseAddress(), listener.advertisePort()),
                 network,
+                this::isVirtualAddress,
                 failOver(),
                 new ControlPlaneSettings.Arguments(apiserverArguments, etcdArguments, controllerArguments));
+    }
+
+    private boolean isVirtualAddress(IpNetwork address) {
+        return listener.servicePool().contains(address.addressText())
+                || Optional.ofNullable(listener.virtualAddress())
+                        .flatMap(IpNetwork::address)
+                        .equals(Optional.of(address));
     }
 
     public DatastoreSettings datastoreSettings() {

@@ -152,8 +152,19 @@ public final class NodeStatusReporter implements AutoCloseable {
                 .orElseThrow(() -> new KubernetesClientException("the Node object was deleted during registration"));
         nodeUid = node.getMetadata().getUid();
         identify(node);
+        logIgnoredLabels(node);
         annotationChanges.registered(present);
         return node;
+    }
+
+    private void logIgnoredLabels(Node node) {
+        config.identity().labels().forEach((key, value) -> {
+            if (!value.equals(node.getMetadata().getLabels().get(key))) {
+                LOG.atWarn()
+                        .addKeyValue("flag", "--node-label=" + key + "=" + value)
+                        .log("the label applies only when the node first registers; set it with kubectl label node");
+            }
+        });
     }
 
     /** Sets the Node's provider ID unless it has one. The provider ID is immutable, and another component may have set it. */

@@ -1,6 +1,8 @@
 package io.kvorum.apiserver.admission.identity;
 
+import io.kvorum.apimachinery.tree.Tree;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** The labels that a node may set on itself: under Kubernetes' own prefixes, only those that a kubelet sets. Stateless. */
 public final class NodeLabels {
@@ -31,5 +33,16 @@ public final class NodeLabels {
                 || domain.equals("k8s.io")
                 || domain.endsWith(".k8s.io");
         return !isKubernetes || OWN.contains(key) || OWN_PREFIXES.stream().anyMatch(key::startsWith);
+    }
+
+    static boolean isServer(JsonNode node) {
+        return Tree.has(node, "metadata", "labels", "node-role.kubernetes.io/control-plane");
+    }
+
+    /** Returns true for a server, and for an agent that an administrator trusts with cluster-wide credentials. */
+    static boolean isTrusted(JsonNode node) {
+        return isServer(node)
+                || Tree.text(node, "metadata", "labels", "node-restriction.kubernetes.io/trusted")
+                        .equals("true");
     }
 }

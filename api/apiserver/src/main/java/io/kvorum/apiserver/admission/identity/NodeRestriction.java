@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Limits a node to modifying its own Node and pods, and prevents it from attracting other pods with labels or taints. Thread-safe. */
 public final class NodeRestriction implements AdmissionPlugin {
     private static final String USER_PREFIX = "system:node:";
-    private static final String MIRROR = "kubernetes.io/config.mirror";
+    static final String MIRROR = "kubernetes.io/config.mirror";
     private static final List<String> SIZE =
             List.of("capacity", "conditions", "allocatedResources", "allocatedResourceStatuses");
     private static final GroupVersionResource LEASES = new GroupVersionResource("coordination.k8s.io", "v1", "leases");
@@ -100,7 +100,7 @@ public final class NodeRestriction implements AdmissionPlugin {
                 .ifPresent(pod -> requireOnNode(request, pod, node, "evict"));
     }
 
-    private static void checkNewPod(AdmissionRequest request, String node) {
+    private void checkNewPod(AdmissionRequest request, String node) {
         ObjectNode pod = AdmissionRequests.object(request);
         if (!pod.path("metadata").path("annotations").has(MIRROR)) {
             throw AdmissionRequests.forbidden(
@@ -114,6 +114,7 @@ public final class NodeRestriction implements AdmissionPlugin {
             throw AdmissionRequests.forbidden(
                     request, "node \"%s\" can not create pods that reference %s".formatted(node, kind));
         });
+        new MirrorPodLabelRule(objects).require(request, node);
     }
 
     private static void requireOwnedByNode(AdmissionRequest request, ObjectNode pod, String node) {
@@ -126,6 +127,12 @@ public final class NodeRestriction implements AdmissionPlugin {
         if (!isOwnedByNode) {
             throw AdmissionRequests.forbidden(
                     request, "node \"%s\" can only create pods with an owner reference set to itself".formatted(node));
+        }
+        // A ReplicaSet would adopt a pod without a controller, and delete one of its own pods.
+        if (!Tree.flag(owners.getFirst(), "controller")) {
+            throw AdmissionRequests.forbidden(
+                    request,
+                    "node \"%s\" can only create pods with a controller owner reference set to itself".formatted(node));
         }
     }
 

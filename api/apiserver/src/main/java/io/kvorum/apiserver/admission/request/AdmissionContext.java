@@ -63,6 +63,11 @@ public final class AdmissionContext {
         }
     }
 
+    /** Adds a warning that a part of the request had no effect. Built-in components receive it too. */
+    public void warnOfIgnoredChange(String text) {
+        warnings.add(text);
+    }
+
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
