@@ -16,15 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The writers of the trust catalogue, with the server h1 and the agents h2 and h3. Nearly all writes are dry runs. */
+/** The writers of the trust catalogue, with the server h1 and the agent h3. Nearly all writes are dry runs. */
 class FieldRestrictionTest {
     private static final String NODES = "/api/v1/nodes";
     private static final String WEB = "/api/v1/namespaces/web";
     private static final String DRY = "?dryRun=All";
     private static final String ENABLE_LB = "'svccontroller.k3s.cattle.io/enablelb':'true'";
-    private static final String OVERLAY = """
-            'annotations':{'flannel.alpha.coreos.com/backend-data':'{\\'VNI\\':1,\\'VtepMAC\\':\\'%s\\'}',
-            'flannel.alpha.coreos.com/public-ip':'%s'}""";
     private static final String MIRROR_POD = """
             {'metadata':{'name':'m','annotations':{'kubernetes.io/config.mirror':'x'},%2$s
              'ownerReferences':[{'apiVersion':'v1','kind':'Node','name':'%1$s','uid':'1','controller':true}]},
@@ -47,8 +44,7 @@ class FieldRestrictionTest {
         server.makeWeb();
         accepted(admin.post(
                 NODES, "{'metadata':{'name':'h1','labels':{'node-role.kubernetes.io/control-plane':'true'}}}"));
-        accepted(admin.post(
-                NODES, "{'metadata':{'name':'h2',%s}}".formatted(OVERLAY.formatted("02:00:00:00:00:0a", "192.0.2.2"))));
+
         server.runPod("p", "h3", 10250);
         accepted(admin.patch(WEB + "/pods/p", "merge", "{'metadata':{'labels':{'app':'shop'}}}"));
         for (String app : List.of("shop", "static")) {
@@ -118,23 +114,6 @@ class FieldRestrictionTest {
                 .hasSize(1);
         assertThat(node("h1").patch(NODES + "/h1" + DRY, "merge", patch).at("/metadata/labels"))
                 .hasSize(3);
-    }
-
-    @Test
-    void agentCannotTakeTheMacAddressOfAnotherNode() throws Exception {
-        String patch = "{'metadata':{" + OVERLAY + "}}";
-
-        rejected(
-                agent.patch(NODES + "/h3" + DRY, "merge", patch.formatted("02:00:00:00:00:0A", "192.0.2.3")),
-                "has the MAC address");
-        accepted(agent.patch(NODES + "/h3" + DRY, "merge", patch.formatted("02:00:00:00:00:0b", "192.0.2.3")));
-    }
-
-    @Test
-    void renamedHostKeepsItsMacAddress() throws Exception {
-        accepted(newAgent.post(
-                NODES + DRY,
-                "{'metadata':{'name':'h9',%s}}".formatted(OVERLAY.formatted("02:00:00:00:00:0a", "192.0.2.2"))));
     }
 
     @Test

@@ -34,7 +34,12 @@ record ApiCaller(HttpClient http, URI server, List<String> headers) {
         Config config = Config.fromKubeconfig(Files.readString(kubeconfig));
         SSLContext tls = SSLUtils.sslContext(SSLUtils.keyManagers(config), SSLUtils.trustManagers(config));
         return new ApiCaller(
-                HttpClient.newBuilder().sslContext(tls).build(), URI.create(config.getMasterUrl()), List.of());
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .sslContext(tls)
+                        .build(),
+                URI.create(config.getMasterUrl()),
+                List.of());
     }
 
     /** Parses JSON in which single quotes stand for double ones. */

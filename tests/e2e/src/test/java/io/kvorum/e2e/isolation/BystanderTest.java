@@ -139,8 +139,18 @@ class BystanderTest {
 
         admin.remove(SYSTEM_PODS);
 
-        check("a route to /started");
-        admin.remove(ingresses);
+        try {
+            Await.until(
+                    "new Traefik pods",
+                    LIMIT,
+                    () -> admin.get(SYSTEM_PODS).json().findValuesAsString("ready").stream()
+                                    .filter("true"::equals)
+                                    .count()
+                            >= 2);
+            check("a route to /started");
+        } finally {
+            admin.remove(ingresses);
+        }
         assertThat(accepted).isPositive();
     }
 

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -22,9 +21,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class NodeValueRules {
     private static final String HOSTNAME = "kubernetes.io/hostname";
-    private static final String BACKEND_DATA = "flannel.alpha.coreos.com/backend-data";
-    private static final String PUBLIC_IP = "flannel.alpha.coreos.com/public-ip";
-    private static final Pattern MAC_ADDRESS = Pattern.compile("\"(\\p{XDigit}{2}(?::\\p{XDigit}{2}){5})(?=\")");
     private static final int MAX_ADDRESSES = 32;
 
     private final ClusterObjects objects;
@@ -44,7 +40,6 @@ final class NodeValueRules {
         return switch (field.key()) {
             case HOSTNAME -> hostnameProblem(field, node, old);
             case "status.addresses" -> addressesProblem(node, old);
-            case BACKEND_DATA, PUBLIC_IP -> macAddressProblem(node, old);
             default -> Optional.empty();
         };
     }
@@ -89,42 +84,6 @@ final class NodeValueRules {
         return Names.dns1123Subdomain(text.toLowerCase(Locale.ROOT)).isEmpty()
                 ? Optional.empty()
                 : Optional.of("\"%s\" is not a DNS name".formatted(text));
-    }
-
-    private Optional<String> macAddressProblem(JsonNode node, JsonNode old) {
-        List<String> wanted = macAddresses(node);
-        if (wanted.size() != 1) {
-            return wanted.isEmpty() ? Optional.empty() : Optional.of("a node can report only one MAC address");
-        }
-        boolean isKept = wanted.equals(macAddresses(old));
-        // A renamed host has the device and address of its previous Node. That copy must not restrict the older Node.
-        return others(node)
-                .filter(other -> macAddresses(other).containsAll(wanted))
-                .filter(other -> isOlder(other, old)
-                        ? !annotation(other, PUBLIC_IP).equals(annotation(node, PUBLIC_IP))
-                        : !isKept)
-                .findFirst()
-                .map(other -> "node \"%s\" has the MAC address %s; if that host no longer exists, delete its Node"
-                        .formatted(Fields.name(other), wanted.getFirst()));
-    }
-
-    private static boolean isOlder(JsonNode other, JsonNode stored) {
-        return stored.isEmpty()
-                || Tree.text(other, "metadata", "creationTimestamp")
-                                .compareTo(Tree.text(stored, "metadata", "creationTimestamp"))
-                        < 0;
-    }
-
-    private static List<String> macAddresses(JsonNode node) {
-        return MAC_ADDRESS
-                .matcher(annotation(node, BACKEND_DATA))
-                .results()
-                .map(found -> found.group(1).toLowerCase(Locale.ROOT))
-                .toList();
-    }
-
-    private static String annotation(JsonNode node, String key) {
-        return Tree.text(node, "metadata", "annotations", key);
     }
 
     private Stream<ObjectNode> others(JsonNode node) {
