@@ -7,6 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -23,20 +24,28 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private static final int LARGE_BUFFERS = 32;
 
     private final Endpoint endpoint;
-    private final HttpConfig config;
+    private final JettyExchange.Shared shared;
     private final InFlightRequests running;
-    private final Semaphore largeBuffers = new Semaphore(LARGE_BUFFERS);
+    private final ClientConnections connections;
     private final ThreadFactory threads = Threads.virtual("http-request");
 
-    EndpointHandler(Endpoint endpoint, HttpConfig config, InFlightRequests running) {
+    EndpointHandler(Endpoint endpoint, HttpConfig config, InFlightRequests running, ClientConnections connections) {
         this.endpoint = endpoint;
-        this.config = config;
+        this.shared = new JettyExchange.Shared(config, new Semaphore(LARGE_BUFFERS));
+        this.connections = connections;
         this.running = running;
     }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        Conversation conversation = new Conversation(request, response, callback);
+        ClientConnection connection = connections
+                .find(request.getConnectionMetaData().getConnection().getEndPoint())
+                .orElse(null);
+        if (connection == null) {
+            callback.failed(new EofException("the connection has been closed"));
+            return true;
+        }
+        Conversation conversation = new Conversation(request, response, callback, connection);
         Thread thread = conversation.thread;
         if (!running.enter(thread)) {
             Response.writeError(request, response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "shutting down");
@@ -56,10 +65,12 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         private final Request request;
         private final Response response;
         private final Callback callback;
+        private final ClientConnection connection;
         private final Thread thread = threads.newThread(this);
         private final AtomicBoolean isHalfDone = new AtomicBoolean();
 
-        Conversation(Request request, Response response, Callback callback) {
+        Conversation(Request request, Response response, Callback callback, ClientConnection connection) {
+            this.connection = connection;
             this.request = request;
             this.response = response;
             this.callback = callback;
@@ -68,7 +79,7 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         @Override
         public void run() {
             try {
-                answer(request, response, callback);
+                answer(request, response, callback, connection);
             } finally {
                 accept(null);
             }
@@ -82,10 +93,10 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         }
     }
 
-    private void answer(Request request, Response response, Callback callback) {
+    private void answer(Request request, Response response, Callback callback, ClientConnection connection) {
         JettyExchange exchange;
         try {
-            exchange = new JettyExchange(request, response, callback, config, largeBuffers);
+            exchange = new JettyExchange(request, response, callback, connection, shared);
         } catch (IllegalArgumentException malformed) {
             Response.writeError(request, response, callback, HttpStatus.BAD_REQUEST_400, malformed.getMessage());
             return;

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One request and its response. Used only by the thread that handles the request; implemented by the HTTPS server and by in-process
@@ -34,6 +35,11 @@ public interface Exchange {
 
     /** The client address for logs and auditing, such as {@code 10.0.0.1:43210}; {@code in-process} for Kvorum's own components. */
     String remoteAddress();
+
+    /** Returns the connection that carries the request; empty for an in-process call. */
+    default Optional<ClientConnection> connection() {
+        return Optional.empty();
+    }
 
     /** Returns the request body; reading past the listener's limit throws {@link BodyTooLarge}. */
     InputStream body() throws IOException;

@@ -3,6 +3,7 @@ package io.kvorum.http;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The HTTPS listener, for HTTP/1.1 and HTTP/2. Each request runs on its own virtual thread, which is interrupted when the client
@@ -30,6 +31,11 @@ public final class HttpsServer implements AutoCloseable {
     /** Returns the number of failed TLS handshakes. Thread-safe. */
     public long failedHandshakes() {
         return listener.failedHandshakes();
+    }
+
+    /** Closes the matching connections, whether idle, in use or upgraded, and returns their number. Thread-safe. */
+    public int closeConnections(Predicate<ClientConnection> filter) {
+        return listener.closeConnections(filter);
     }
 
     /** Stops accepting connections, so that new ones are refused immediately. Open connections continue. */

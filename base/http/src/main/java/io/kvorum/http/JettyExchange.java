@@ -27,6 +27,7 @@ final class JettyExchange implements Exchange {
     private final Request request;
     private final Response response;
     private final Callback callback;
+    private final ClientConnection connection;
     private final HttpConfig config;
     private final Semaphore largeBuffers;
     private final String path;
@@ -38,12 +39,16 @@ final class JettyExchange implements Exchange {
     private @Nullable OutputStream output;
     private boolean isUpgraded;
 
-    JettyExchange(Request request, Response response, Callback callback, HttpConfig config, Semaphore largeBuffers) {
-        this.largeBuffers = largeBuffers;
+    /** The parts that all requests of a listener share. */
+    record Shared(HttpConfig config, Semaphore largeBuffers) {}
+
+    JettyExchange(Request request, Response response, Callback callback, ClientConnection connection, Shared shared) {
+        this.connection = connection;
+        this.largeBuffers = shared.largeBuffers();
         this.request = request;
         this.response = response;
         this.callback = callback;
-        this.config = config;
+        this.config = shared.config();
         this.path = PercentEncoding.decodePath(rawPath());
         this.query = QueryParameters.parse(rawQuery());
         request.getHeaders().forEach(field -> requestHeaders.add(field.getName(), orEmpty(field.getValue())));
@@ -92,6 +97,11 @@ final class JettyExchange implements Exchange {
         return remote instanceof InetSocketAddress inet
                 ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : String.valueOf(remote);
+    }
+
+    @Override
+    public Optional<ClientConnection> connection() {
+        return Optional.of(connection);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -49,6 +50,7 @@ final class JettyListener {
 
     private final HttpConfig config;
     private final InFlightRequests running = new InFlightRequests();
+    private final ClientConnections connections = new ClientConnections();
     private final LongAdder failedHandshakes = new LongAdder();
     private final Server server;
     private final List<ServerConnector> connectors = new ArrayList<>();
@@ -61,7 +63,7 @@ final class JettyListener {
         }
         connectors.forEach(server::addConnector);
         server.addBean(new NetworkConnectionLimit(config.maxConnections(), server));
-        server.setHandler(new EndpointHandler(endpoint, config, running));
+        server.setHandler(new EndpointHandler(endpoint, config, running, connections));
         server.setErrorHandler(JettyListener::sendPlainError);
         server.setStopTimeout(0);
     }
@@ -86,6 +88,10 @@ final class JettyListener {
 
     long failedHandshakes() {
         return failedHandshakes.sum();
+    }
+
+    int closeConnections(Predicate<ClientConnection> filter) {
+        return connections.abort(filter);
     }
 
     void rejectNew() {
@@ -135,12 +141,29 @@ final class JettyListener {
         HttpConfiguration http = httpConfiguration();
         ConnectionFactory[] factories =
                 tls == null ? new ConnectionFactory[] {new EagerChunkTermination(http)} : secure(http, tls);
-        ServerConnector connector = new ServerConnector(server, 1, 1, factories);
+        ServerConnector connector = new ServerConnector(server, 1, 1, factories) {
+            @Override
+            protected void onEndPointOpened(EndPoint socket) {
+                super.onEndPointOpened(socket);
+                connections.opened(socket);
+            }
+
+            @Override
+            protected void onEndPointClosed(EndPoint socket) {
+                connections.closed(socket);
+                super.onEndPointClosed(socket);
+            }
+        };
         connector.setHost(address.getHostString());
         connector.setPort(address.getPort());
         connector.setIdleTimeout(config.idleTimeout().toMillis());
         connector.setAcceptQueueSize(512);
         connector.addBean(new SslHandshakeListener() {
+            @Override
+            public void handshakeSucceeded(Event event) {
+                connections.find(event.getEndPoint()).ifPresent(ClientConnection::handshakeSucceeded);
+            }
+
             @Override
             public void handshakeFailed(Event event, Throwable failure) {
                 failedHandshakes.increment();

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.http;
 
+import io.kvorum.http.ClientConnection;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.QueryParameters;
@@ -9,6 +10,7 @@ import java.io.OutputStream;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +122,11 @@ public final class ObservedExchange implements Exchange {
     @Override
     public String remoteAddress() {
         return inner.remoteAddress();
+    }
+
+    @Override
+    public Optional<ClientConnection> connection() {
+        return inner.connection();
     }
 
     @Override
