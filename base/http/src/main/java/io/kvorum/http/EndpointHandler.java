@@ -48,6 +48,7 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         Conversation conversation = new Conversation(request, response, callback, connection);
         Thread thread = conversation.thread;
         if (!running.enter(thread)) {
+            conversation.client.close();
             Response.writeError(request, response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "shutting down");
             return true;
         }
@@ -65,12 +66,12 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         private final Request request;
         private final Response response;
         private final Callback callback;
-        private final ClientConnection connection;
+        private final ClientRequest client;
         private final Thread thread = threads.newThread(this);
         private final AtomicBoolean isHalfDone = new AtomicBoolean();
 
         Conversation(Request request, Response response, Callback callback, ClientConnection connection) {
-            this.connection = connection;
+            this.client = connection.begin(request, thread);
             this.request = request;
             this.response = response;
             this.callback = callback;
@@ -79,8 +80,9 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         @Override
         public void run() {
             try {
-                answer(request, response, callback, connection);
+                answer(request, response, callback, client);
             } finally {
+                client.beginWait(0); // for the last write
                 accept(null);
             }
         }
@@ -88,21 +90,29 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         @Override
         public void accept(@Nullable Throwable failure) {
             if (isHalfDone.getAndSet(true)) {
+                client.close();
                 running.leave(thread);
             }
         }
     }
 
-    private void answer(Request request, Response response, Callback callback, ClientConnection connection) {
+    private void answer(Request request, Response response, Callback callback, ClientRequest client) {
         JettyExchange exchange;
         try {
-            exchange = new JettyExchange(request, response, callback, connection, shared);
+            exchange = new JettyExchange(request, response, callback, client, shared);
         } catch (IllegalArgumentException malformed) {
+            if (!client.admit(request, RequestBody.WINDOW_BYTES)) {
+                client.abort();
+            }
             Response.writeError(request, response, callback, HttpStatus.BAD_REQUEST_400, malformed.getMessage());
             return;
         }
         try {
-            endpoint.handle(exchange);
+            if (exchange.admit()) {
+                endpoint.handle(exchange);
+            } else {
+                exchange.reject();
+            }
             exchange.finish();
         } catch (BodyTooLarge e) {
             exchange.fail(HttpStatus.PAYLOAD_TOO_LARGE_413, e);

@@ -38,6 +38,11 @@ public interface Exchange {
 
     /** Returns the connection that carries the request; empty for an in-process call. */
     default Optional<ClientConnection> connection() {
+        return clientRequest().map(ClientRequest::connection);
+    }
+
+    /** Returns the request's part of its client's share; empty for an in-process call. */
+    default Optional<ClientRequest> clientRequest() {
         return Optional.empty();
     }
 

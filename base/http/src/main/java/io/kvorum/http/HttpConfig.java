@@ -11,7 +11,7 @@ import java.util.List;
  * @param bodyLimitBytes of one request body; reading beyond it throws {@link BodyTooLarge}
  * @param headerLimitBytes of the request line and headers together
  * @param idleTimeout of a connection that has no request in progress
- * @param maxConnections at this limit no connection is accepted until another one closes
+ * @param maxConnections of authenticated clients; unauthenticated remote and loopback clients have half as many each
  * @param compressAboveBytes responses of a known length above it are gzipped for clients that accept gzip
  */
 public record HttpConfig(

@@ -27,7 +27,8 @@ final class JettyExchange implements Exchange {
     private final Request request;
     private final Response response;
     private final Callback callback;
-    private final ClientConnection connection;
+    private final ClientRequest client;
+    private final RequestBody content;
     private final HttpConfig config;
     private final Semaphore largeBuffers;
     private final String path;
@@ -42,8 +43,9 @@ final class JettyExchange implements Exchange {
     /** The parts that all requests of a listener share. */
     record Shared(HttpConfig config, Semaphore largeBuffers) {}
 
-    JettyExchange(Request request, Response response, Callback callback, ClientConnection connection, Shared shared) {
-        this.connection = connection;
+    JettyExchange(Request request, Response response, Callback callback, ClientRequest client, Shared shared) {
+        this.client = client;
+        this.content = new RequestBody(request, client);
         this.largeBuffers = shared.largeBuffers();
         this.request = request;
         this.response = response;
@@ -100,8 +102,8 @@ final class JettyExchange implements Exchange {
     }
 
     @Override
-    public Optional<ClientConnection> connection() {
-        return Optional.of(connection);
+    public Optional<ClientRequest> clientRequest() {
+        return Optional.of(client);
     }
 
     @Override
@@ -111,7 +113,7 @@ final class JettyExchange implements Exchange {
             throw new BodyTooLarge(config.bodyLimitBytes());
         }
         if (body == null) {
-            body = new LimitedBody(Request.asInputStream(request), config.bodyLimitBytes());
+            body = new LimitedBody(content, config.bodyLimitBytes());
         }
         return body;
     }
@@ -133,7 +135,7 @@ final class JettyExchange implements Exchange {
             responseHeaders.add("Vary", "Accept-Encoding");
         }
         sendHeaders(status);
-        plain = new ResponseBody(response, completion(), largeBuffers);
+        plain = new ResponseBody(response, completion(), largeBuffers, client);
         output = compresses ? new GZIPOutputStream(plain, GZIP_BUFFER_BYTES, true) : plain;
         return output;
     }
@@ -150,13 +152,25 @@ final class JettyExchange implements Exchange {
         }
         RawConnection raw = new RawConnection(
                 request.getConnectionMetaData().getConnection().getEndPoint(),
-                request.getComponents().getExecutor());
+                request.getComponents().getExecutor(),
+                client);
         request.setAttribute(HttpStream.UPGRADE_CONNECTION_ATTRIBUTE, raw);
         sendHeaders(HttpStatus.SWITCHING_PROTOCOLS_101);
         isUpgraded = true;
         callback.succeeded();
         raw.awaitOpen();
         return raw.duplex();
+    }
+
+    /** Returns false if the client has too many open requests. */
+    boolean admit() {
+        return client.admit(request, content.maxBufferedBytes());
+    }
+
+    /** Responds with 429 and no body, which a client cannot delay by flow control. */
+    void reject() throws IOException {
+        responseHeaders.set("Retry-After", "1");
+        respond(HttpStatus.TOO_MANY_REQUESTS_429).close();
     }
 
     /** Called after the endpoint has returned, with or without a response. */
@@ -230,7 +244,7 @@ final class JettyExchange implements Exchange {
     private void discardModerateBody() throws IOException {
         if (request.getLength() <= 2 * config.bodyLimitBytes()
                 && !request.getHeaders().contains("Expect")) {
-            Request.asInputStream(request).transferTo(OutputStream.nullOutputStream());
+            content.transferTo(OutputStream.nullOutputStream());
         }
     }
 }

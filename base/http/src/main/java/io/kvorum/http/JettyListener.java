@@ -50,19 +50,25 @@ final class JettyListener {
 
     private final HttpConfig config;
     private final InFlightRequests running = new InFlightRequests();
-    private final ClientConnections connections = new ClientConnections();
+    private final ClientConnections connections;
     private final LongAdder failedHandshakes = new LongAdder();
     private final Server server;
     private final List<ServerConnector> connectors = new ArrayList<>();
 
     JettyListener(HttpConfig config, @Nullable Tls tls, Endpoint endpoint) {
+        this(config, tls, endpoint, ClientLimits.STANDARD);
+    }
+
+    JettyListener(HttpConfig config, @Nullable Tls tls, Endpoint endpoint, ClientLimits limits) {
         this.config = config;
         this.server = new Server(threads(config.listen().size()));
+        this.connections = new ClientConnections(config, limits, server.getScheduler());
         for (InetSocketAddress address : config.listen()) {
             connectors.add(connector(address, tls));
         }
         connectors.forEach(server::addConnector);
-        server.addBean(new NetworkConnectionLimit(config.maxConnections(), server));
+        // The budgets of ClientConnections add up to less. This bounds the sockets that it has not seen yet.
+        server.addBean(new NetworkConnectionLimit(3 * config.maxConnections(), server));
         server.setHandler(new EndpointHandler(endpoint, config, running, connections));
         server.setErrorHandler(JettyListener::sendPlainError);
         server.setStopTimeout(0);
@@ -157,7 +163,7 @@ final class JettyListener {
         connector.setHost(address.getHostString());
         connector.setPort(address.getPort());
         connector.setIdleTimeout(config.idleTimeout().toMillis());
-        connector.setAcceptQueueSize(512);
+        connector.setAcceptQueueSize(4096);
         connector.addBean(new SslHandshakeListener() {
             @Override
             public void handshakeSucceeded(Event event) {
@@ -186,6 +192,7 @@ final class JettyListener {
         http.addCustomizer(new SecureRequestCustomizer(false));
         HTTP2ServerConnectionFactory http2 = new HTTP2ServerConnectionFactory(http);
         http2.setMaxConcurrentStreams(MAX_STREAMS);
+        http2.setInitialStreamRecvWindow(RequestBody.WINDOW_BYTES);
         http2.setStreamIdleTimeout(0);
         http2.setRateControlFactory(new RateControl.Factory() {
             @Override

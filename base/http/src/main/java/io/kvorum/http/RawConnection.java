@@ -27,14 +27,16 @@ final class RawConnection extends AbstractConnection implements Connection.Upgra
 
     private static final int BUFFER_BYTES = 16 * 1024;
 
+    private final ClientRequest client;
     private final CountDownLatch opened = new CountDownLatch(1);
     /** Kept in Jetty's flush mode: the bytes between position and limit are unread. */
     private final ByteBuffer received = BufferUtil.allocate(BUFFER_BYTES);
 
     private ByteBuffer behindRequest = BufferUtil.EMPTY_BUFFER;
 
-    RawConnection(EndPoint endPoint, Executor executor) {
+    RawConnection(EndPoint endPoint, Executor executor, ClientRequest client) {
         super(endPoint, executor);
+        this.client = client;
     }
 
     @Override
@@ -140,9 +142,12 @@ final class RawConnection extends AbstractConnection implements Connection.Upgra
 
         @Override
         public void write(byte[] source, int offset, int length) throws IOException {
+            client.beginWait(length);
             try (Blocker.Callback written = Blocker.callback()) {
                 getEndPoint().write(written, ByteBuffer.wrap(source, offset, length));
                 written.block();
+            } finally {
+                client.endWait(length);
             }
         }
 

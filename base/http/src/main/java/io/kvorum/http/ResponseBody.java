@@ -29,14 +29,20 @@ final class ResponseBody extends OutputStream {
     private final Response response;
     private final Callback callback;
     private final Semaphore largeBuffers;
+    private final ClientRequest client;
     private byte[] buffer = new byte[512];
     private int filled;
     private boolean isClosed;
     private Callback.@Nullable Completable inFlight;
+    private int inFlightBytes;
+    /** The size of the caller's array while a write waits. */
+    private int sourceBytes;
+
     private boolean isLastSent;
 
     /** @param largeBuffers shared by all responses; without a permit a response keeps to a small buffer */
-    ResponseBody(Response response, Callback callback, Semaphore largeBuffers) {
+    ResponseBody(Response response, Callback callback, Semaphore largeBuffers, ClientRequest client) {
+        this.client = client;
         this.largeBuffers = largeBuffers;
         this.response = response;
         this.callback = callback;
@@ -53,6 +59,7 @@ final class ResponseBody extends OutputStream {
         if (isClosed) {
             throw new IOException("the response has been closed");
         }
+        sourceBytes = length;
         if (filled + length > capacity() && !tryEnlarge(filled + length)) {
             flush();
         }
@@ -64,6 +71,7 @@ final class ResponseBody extends OutputStream {
             System.arraycopy(source, offset, buffer, filled, length);
             filled += length;
         }
+        sourceBytes = 0;
     }
 
     @Override
@@ -154,16 +162,32 @@ final class ResponseBody extends OutputStream {
         awaitSent();
         Callback.Completable sent = new Callback.Completable(InvocationType.NON_BLOCKING);
         inFlight = sent;
+        inFlightBytes = bytes.remaining();
         response.write(false, bytes, sent);
         return sent;
     }
 
-    /** Waits until the previous write has been sent. If the client does not read, the connection's idle timeout ends the wait. */
+    /** Waits until the previous write has been sent. If the client does not read, {@link ClientConnection} ends the wait. */
     private void awaitSent() throws IOException {
+        if (inFlight == null) {
+            return;
+        }
+        if (inFlight.isDone()) {
+            await(inFlight);
+            return;
+        }
+        long heldBytes = (long) filled + inFlightBytes + sourceBytes;
+        client.beginWait(heldBytes);
         try {
-            if (inFlight != null) {
-                inFlight.get();
-            }
+            await(inFlight);
+        } finally {
+            client.endWait(heldBytes);
+        }
+    }
+
+    private static void await(Callback.Completable write) throws IOException {
+        try {
+            write.get();
         } catch (ExecutionException e) {
             throw new IOException(String.valueOf(e.getCause()), e);
         } catch (InterruptedException e) {

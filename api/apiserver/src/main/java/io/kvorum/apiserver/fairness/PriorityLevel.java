@@ -4,6 +4,9 @@ import io.kvorum.apiserver.fairness.WaitingRequests.Ticket;
 
 /** The seats and the queue of one priority level. Not thread-safe. */
 final class PriorityLevel {
+    /** A client must leave one seat free for each four that it holds, so that seats remain even if several clients stall. */
+    private static final int HELD_PER_FREE_SEAT = 4;
+
     private final WaitingRequests waiting = new WaitingRequests();
     private final RetryAfter advice = new RetryAfter();
     private LevelSettings settings;
@@ -48,24 +51,33 @@ final class PriorityLevel {
      *
      * @param free seats of the server that no level holds
      */
-    boolean hasSpace(int seats, int free) {
-        int wanted = inUse + seats;
+    private boolean hasSpace(Ticket ticket, int free) {
+        int wanted = inUse + ticket.seats() + waiting.seatsOfClient(ticket) / HELD_PER_FREE_SEAT;
         boolean mayBorrow = wanted <= most && wanted - held() <= free;
         return inUse == 0 || wanted <= reserved || mayBorrow;
     }
 
-    boolean mayWait(String flow) {
-        return waiting.size() < settings.maxWaiting() && waiting.size(flow) < settings.maxWaitingPerFlow();
+    /** Returns true if a new request has space, and its client holds fewer seats than all clients that wait. */
+    boolean mayStart(Ticket ticket, int free) {
+        Ticket next = waiting.next();
+        return (next == null || waiting.seatsOfClient(ticket) < waiting.seatsOfClient(next)) && hasSpace(ticket, free);
+    }
+
+    /** Returns true if the queue has space. A client with several flows leaves as much of the queue free as it uses. */
+    boolean mayWait(Ticket ticket) {
+        int ofFlow = waiting.sizeOfFlow(ticket);
+        int ofOtherFlows = waiting.sizeOfClient(ticket) - ofFlow;
+        return waiting.size() + ofOtherFlows < settings.maxWaiting() && ofFlow < settings.maxWaitingPerFlow();
     }
 
     void begin(Ticket ticket) {
         inUse += ticket.seats();
-        waiting.use(ticket.flow(), ticket.seats());
+        waiting.use(ticket);
     }
 
     void end(Ticket ticket) {
         inUse -= ticket.seats();
-        waiting.release(ticket.flow(), ticket.seats());
+        waiting.release(ticket);
     }
 
     /** Rejects a request and returns its Retry-After in seconds. */
@@ -76,7 +88,7 @@ final class PriorityLevel {
     /** Returns true if a queued request can start. */
     boolean isReady(int free) {
         Ticket next = waiting.next();
-        return next != null && hasSpace(next.seats(), free);
+        return next != null && hasSpace(next, free);
     }
 
     /** Returns the fraction of this level's share that is in use. The level with the lowest fraction is served first. */

@@ -52,11 +52,11 @@ final class Seats {
         lock.lock();
         try {
             PriorityLevel level = level(settings);
-            if (level.waiting().size() == 0 && level.hasSpace(ticket.seats(), free())) {
+            if (level.mayStart(ticket, free())) {
                 level.begin(ticket);
                 return Outcome.SEATED;
             }
-            if (!level.mayWait(ticket.flow())) {
+            if (!level.mayWait(ticket)) {
                 return Outcome.FULL;
             }
             level.waiting().add(ticket);

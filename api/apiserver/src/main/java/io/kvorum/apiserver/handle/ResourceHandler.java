@@ -52,7 +52,7 @@ public final class ResourceHandler {
      * @throws ApiException before the response has started; the caller sends its Status
      */
     public void handle(Route.Resource route, Authorized request, Exchange exchange) throws IOException {
-        try (Reservations reserved = delegates.memory().reserve(request.caller().user())) {
+        try (Reservations reserved = delegates.memory().reserve(request.caller().user(), exchange)) {
             handle(call(route, request, exchange, reserved));
         }
     }
@@ -84,7 +84,7 @@ public final class ResourceHandler {
      * @throws ApiException when a plugin, policy or webhook rejects it
      */
     public void admitConnection(Route.Resource route, Authorized request, Exchange exchange) {
-        try (Reservations reserved = delegates.memory().reserve(request.caller().user())) {
+        try (Reservations reserved = delegates.memory().reserve(request.caller().user(), exchange)) {
             Subresources.admitConnection(call(route, request, exchange, reserved));
         }
     }

@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.http;
 
-import io.kvorum.http.ClientConnection;
+import io.kvorum.http.ClientRequest;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.QueryParameters;
@@ -125,8 +125,8 @@ public final class ObservedExchange implements Exchange {
     }
 
     @Override
-    public Optional<ClientConnection> connection() {
-        return inner.connection();
+    public Optional<ClientRequest> clientRequest() {
+        return inner.clientRequest();
     }
 
     @Override

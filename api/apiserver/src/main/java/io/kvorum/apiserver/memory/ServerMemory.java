@@ -5,6 +5,9 @@ import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.http.ClientRequest;
+import io.kvorum.http.Exchange;
+import io.kvorum.model.share.ClientKey;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.ResourceUsage;
 import io.kvorum.registry.request.WriteOptions;
@@ -94,8 +97,10 @@ public final class ServerMemory {
                 .register(metrics);
     }
 
-    public Reservations reserve(String user) {
-        return new Reservations(this, bodies.open(user), requests.open(user));
+    public Reservations reserve(String user, Exchange exchange) {
+        ClientKey client = ClientKey.ofUser(user);
+        ClientRequest request = exchange.clientRequest().orElse(null);
+        return new Reservations(this, bodies.open(client, request), requests.open(client, request));
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.fairness.Seats.Outcome;
 import io.kvorum.apiserver.fairness.WaitingRequests.Ticket;
+import io.kvorum.model.share.ClientKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -31,17 +32,34 @@ class SeatsTest {
     }
 
     private Outcome take(LevelSettings level, String flow, int width) throws InterruptedException {
-        return seats.take(level, new Ticket(flow, width), Duration.ZERO);
+        return seats.take(level, ticket(flow, width), Duration.ZERO);
+    }
+
+    private static Ticket ticket(String user, int width) {
+        return new Ticket(ClientKey.ofUser(user), user, width);
+    }
+
+    @Test
+    void namespacesWithManyServiceAccountsLeaveSeatsForOthers() throws Exception {
+        var large = new Seats(300);
+        large.configure(List.of(LISTS));
+        for (int i = 0; i < 600; i++) {
+            large.take(LISTS, ticket("system:serviceaccount:shop" + i / 300 + ":a" + i, 1), Duration.ZERO);
+        }
+
+        assertThat(large.figure("lists", PriorityLevel::held)).isEqualTo(240 + 48);
+        assertThat(large.take(LISTS, ticket("system:serviceaccount:web:a", 10), Duration.ZERO))
+                .isEqualTo(SEATED);
     }
 
     @Test
     void nonLendableSeatsAreAlwaysAvailable() throws Exception {
         for (int i = 0; i < 6; i++) {
-            assertThat(take(LISTS, "a", 1)).isEqualTo(SEATED);
+            assertThat(take(LISTS, "a" + i, 1)).isEqualTo(SEATED);
         }
         assertThat(take(LISTS, "a", 1)).isEqualTo(TIMED_OUT);
         for (int i = 0; i < 4; i++) {
-            assertThat(take(NODES, "h1", 1)).isEqualTo(SEATED);
+            assertThat(take(NODES, "h" + i, 1)).isEqualTo(SEATED);
         }
         assertThat(take(NODES, "h1", 1)).isEqualTo(FULL);
     }
@@ -49,7 +67,7 @@ class SeatsTest {
     @Test
     void priorityLevelBorrowsUnusedSeats() throws Exception {
         for (int i = 0; i < 7; i++) {
-            assertThat(take(NODES, "h1", 1)).isEqualTo(SEATED);
+            assertThat(take(NODES, "h" + i, 1)).isEqualTo(SEATED);
         }
         assertThat(take(NODES, "h1", 1)).isEqualTo(FULL);
         assertThat(take(LISTS, "a", 3)).isEqualTo(SEATED);
@@ -58,7 +76,7 @@ class SeatsTest {
 
     @Test
     void requestWiderThanItsLevelRunsAlone() throws Exception {
-        var wide = new Ticket("a", 20);
+        var wide = ticket("a", 20);
         assertThat(seats.take(LISTS, wide, Duration.ZERO)).isEqualTo(SEATED);
         assertThat(take(LISTS, "b", 1)).isEqualTo(TIMED_OUT);
         seats.release(LISTS, wide);
@@ -68,7 +86,7 @@ class SeatsTest {
     /** One flow that floods the server does not keep another one waiting behind it. */
     @Test
     void flowWithTheFewestSeatsIsServedNextAndAFullQueueRejects() throws Exception {
-        var running = new Ticket("flood", 6);
+        var running = ticket("flood", 6);
         assertThat(seats.take(LISTS, running, Duration.ZERO)).isEqualTo(SEATED);
         var served = new LinkedBlockingQueue<String>();
         begin("flood", served, 1);
@@ -88,11 +106,10 @@ class SeatsTest {
     void requestBehindAWideRequestStartsWhenThatOneIsCancelled() throws Exception {
         assertThat(take(LISTS, "a", 4)).isEqualTo(SEATED);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Outcome> wide =
-                    threads.submit(() -> seats.take(LISTS, new Ticket("wide", 4), Duration.ofSeconds(20)));
+            Future<Outcome> wide = threads.submit(() -> seats.take(LISTS, ticket("wide", 4), Duration.ofSeconds(20)));
             awaitWaiting(1);
             Future<Outcome> narrow =
-                    threads.submit(() -> seats.take(LISTS, new Ticket("narrow", 1), Duration.ofSeconds(20)));
+                    threads.submit(() -> seats.take(LISTS, ticket("narrow", 1), Duration.ofSeconds(20)));
             awaitWaiting(2);
             wide.cancel(true);
             assertThat(narrow.get(10, TimeUnit.SECONDS)).isEqualTo(SEATED);
@@ -107,7 +124,7 @@ class SeatsTest {
 
     /** Acquires all seats of the level on a new thread, and releases them immediately. */
     private void begin(String flow, LinkedBlockingQueue<String> served, int waiting) {
-        var ticket = new Ticket(flow, 6);
+        var ticket = ticket(flow, 6);
         Thread.startVirtualThread(() -> {
             try {
                 if (seats.take(LISTS, ticket, Duration.ofSeconds(20)) == SEATED) {

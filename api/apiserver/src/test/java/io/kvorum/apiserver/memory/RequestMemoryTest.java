@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.model.share.ClientKey;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -12,21 +13,42 @@ class RequestMemoryTest {
 
     private final RequestMemory memory = new RequestMemory(20 * MB, 1000, Duration.ofMillis(1));
 
+    private RequestMemory.Reservation open(String user) {
+        return memory.open(ClientKey.ofUser(user), null);
+    }
+
+    @Test
+    void serviceAccountsOfOneNamespaceHaveOneShare() {
+        open("system:serviceaccount:shop:a").await(10 * MB);
+
+        assertThat(open("system:serviceaccount:shop:b").tryGrow(MB)).isFalse();
+        assertThat(open("system:serviceaccount:web:a").tryGrow(MB)).isTrue();
+    }
+
+    @Test
+    void twoClientsWithManyRequestsLeaveMemoryForAThird() {
+        for (int i = 0; i < 40; i++) {
+            open(i < 20 ? "a" : "b").tryGrow(MB);
+        }
+
+        assertThat(open("c").tryGrow(5 * MB)).isTrue();
+    }
+
     @Test
     void oneUserGetsHalfOfTheBudgetAndSmallRequestsAreNotCounted() {
-        memory.open("a").await(10 * MB);
+        open("a").await(10 * MB);
 
-        assertThatThrownBy(() -> memory.open("a").await(MB))
+        assertThatThrownBy(() -> open("a").await(MB))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status().code()).isEqualTo(429));
-        assertThat(memory.open("a").tryGrow(1000)).isTrue();
-        assertThat(memory.open("b").tryGrow(10 * MB)).isTrue();
-        assertThat(memory.open("c").tryGrow(MB)).isFalse();
+        assertThat(open("a").tryGrow(1000)).isTrue();
+        assertThat(open("b").tryGrow(10 * MB)).isTrue();
+        assertThat(open("c").tryGrow(MB)).isFalse();
     }
 
     @Test
     void requestLargerThanTheBudgetRunsAloneAndReleasesEverything() {
-        try (RequestMemory.Reservation huge = memory.open("a")) {
+        try (RequestMemory.Reservation huge = open("a")) {
             huge.await(100 * MB);
             assertThat(memory.usedBytes()).isEqualTo(10 * MB);
         }

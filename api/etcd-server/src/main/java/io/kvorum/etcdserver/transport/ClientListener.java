@@ -118,7 +118,8 @@ public final class ClientListener implements AutoCloseable {
                 .addStreamTracerFactory(callMetrics)
                 .intercept(new ResponseBudget(ResponseBudget.MAX_BYTES))
                 .intercept(new Caller.Desk(leader, needsCertificate()))
-                .protocolNegotiator(new ProtocolMultiplexer(config.tls().map(ServerTls::context), pages))
+                .protocolNegotiator(
+                        new ProtocolMultiplexer(config.tls().map(ServerTls::context), pages, needsCertificate()))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
         config.listen().stream().skip(1).forEach(builder::addListenAddress);

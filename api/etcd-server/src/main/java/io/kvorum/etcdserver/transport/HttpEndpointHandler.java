@@ -19,7 +19,12 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 
 /** Handles the requests of one HTTP/1.1 connection, each on a virtual thread because it may block. */
 final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+    /** Bounds the threads and responses of a client that sends requests without reading. */
+    private static final int MAX_PIPELINED = 4;
+
     private final HttpEndpoints pages;
+    /** Used only on the connection's event loop. */
+    private int pending;
 
     HttpEndpointHandler(HttpEndpoints pages) {
         this.pages = pages;
@@ -27,6 +32,10 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+        if (++pending > MAX_PIPELINED) {
+            var _ = context.close();
+            return;
+        }
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         String path = uri.path();
         String query = uri.rawQuery();
@@ -47,7 +56,7 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
             if (!staysOpen) {
                 response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             }
-            ChannelFuture sent = context.writeAndFlush(response);
+            ChannelFuture sent = context.writeAndFlush(response).addListener(_ -> pending--);
             if (!staysOpen) {
                 sent.addListener(ChannelFutureListener.CLOSE);
             }

@@ -1,5 +1,7 @@
 package io.kvorum.etcdserver.transport;
 
+import io.kvorum.model.share.ClientKey;
+import io.kvorum.model.share.FairShares;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Threads;
 import java.io.IOException;
@@ -18,10 +20,12 @@ import org.slf4j.LoggerFactory;
 public final class LazyStartProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LazyStartProxy.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int MAX_CONNECTIONS = 2000;
 
     private final InetSocketAddress address;
     private final Duration timeout;
     private final Supplier<InetSocketAddress> server;
+    private final FairShares shares;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final BackgroundTask task = BackgroundTask.named("etcd-lazy-listener")
             .continuously()
@@ -35,6 +39,7 @@ public final class LazyStartProxy implements AutoCloseable {
     private LazyStartProxy(ServerSocket listener, Duration timeout, Supplier<InetSocketAddress> server) {
         this.listener = listener;
         this.address = (InetSocketAddress) listener.getLocalSocketAddress();
+        this.shares = new FairShares("connections on port " + address.getPort(), 0, MAX_CONNECTIONS);
         this.timeout = timeout;
         this.server = server;
     }
@@ -98,6 +103,7 @@ public final class LazyStartProxy implements AutoCloseable {
     private void connect(Socket client) {
         open.add(client);
         try (client;
+                var _ = shares.admit(ClientKey.ofAddress(client.getRemoteSocketAddress()), () -> closeQuietly(client));
                 var behind = new Socket()) {
             // a port probe sends nothing and must not start the server
             client.setSoTimeout((int) timeout.toMillis());
@@ -110,7 +116,10 @@ public final class LazyStartProxy implements AutoCloseable {
             behind.setTcpNoDelay(true);
             behind.connect(server.get());
             behind.getOutputStream().write(first);
-            Thread back = Threads.start("lazy-listener-out", () -> pass(behind, client));
+            Thread back = Threads.start("lazy-listener-out", () -> {
+                pass(behind, client);
+                closeQuietly(client); // so that the deadlines of the server also end this connection
+            });
             pass(client, behind);
             back.join();
         } catch (IOException | RuntimeException e) {

@@ -8,7 +8,10 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.kvorum.etcdserver.monitoring.HttpEndpoints;
 import io.kvorum.etcdserver.rpc.Caller;
+import io.kvorum.model.share.ClientKey;
+import io.kvorum.model.share.FairShares;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -20,6 +23,8 @@ import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /** Serves gRPC and HTTP/1.1 on one port: connections that start with the HTTP/2 preface go to gRPC. Runs on Netty's threads only. */
@@ -28,11 +33,18 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
 
     private static final int MAX_BODY_BYTES = 64 * 1024;
+    private static final int MAX_UNAUTHENTICATED = 1000;
+    /** The lifetime of an unauthenticated connection. Netty limits its TLS handshake to 10 s. */
+    private static final int UNAUTHENTICATED_SECONDS = 120;
 
     private final Optional<SslContext> tls;
     private final HttpEndpoints pages;
+    private final boolean needsCertificate;
+    private final FairShares unauthenticated =
+            new FairShares("unauthenticated connections to the etcd API", 0, MAX_UNAUTHENTICATED);
 
-    ProtocolMultiplexer(Optional<SslContext> tls, HttpEndpoints pages) {
+    ProtocolMultiplexer(Optional<SslContext> tls, HttpEndpoints pages, boolean needsCertificate) {
+        this.needsCertificate = needsCertificate;
         this.tls = tls;
         this.pages = pages;
     }
@@ -55,6 +67,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     /** Detects the protocol from the first bytes of a connection. */
     private final class Dispatcher extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler grpc;
+        private Runnable liftLimits = () -> {};
 
         private Dispatcher(GrpcHttp2ConnectionHandler grpc) {
             this.grpc = grpc;
@@ -63,6 +76,17 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             tls.ifPresent(ssl -> context.pipeline().addBefore(context.name(), null, ssl.newHandler(context.alloc())));
+            Channel channel = context.channel();
+            Runnable close = () -> {
+                var _ = channel.close();
+            };
+            FairShares.Claim claim = unauthenticated.admit(ClientKey.ofAddress(channel.remoteAddress()), close);
+            Future<?> deadline = channel.eventLoop().schedule(close, UNAUTHENTICATED_SECONDS, TimeUnit.SECONDS);
+            liftLimits = () -> {
+                claim.close();
+                deadline.cancel(false);
+            };
+            var _ = channel.closeFuture().addListener(_ -> liftLimits.run());
         }
 
         @Override
@@ -71,10 +95,14 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
                 return;
             }
             if (isPreface(in)) {
+                Attributes attributes = attributes(context);
+                if (!needsCertificate || attributes.get(Caller.COMMON_NAME) != null) {
+                    liftLimits.run();
+                }
                 context.pipeline()
                         .addAfter(context.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
                 context.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
-                        InternalProtocolNegotiationEvent.getDefault(), attributes(context)));
+                        InternalProtocolNegotiationEvent.getDefault(), attributes));
             } else {
                 context.pipeline().addAfter(context.name(), null, new HttpEndpointHandler(pages));
                 context.pipeline().addAfter(context.name(), null, new HttpObjectAggregator(MAX_BODY_BYTES));

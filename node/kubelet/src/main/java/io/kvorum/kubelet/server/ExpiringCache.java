@@ -45,7 +45,7 @@ final class ExpiringCache<Q, A> {
         return fresh;
     }
 
-    private Optional<A> known(Q question) {
+    Optional<A> known(Q question) {
         synchronized (answers) {
             return Optional.ofNullable(answers.get(question))
                     .filter(answer -> clock.instant().isBefore(answer.until()))

@@ -1,17 +1,18 @@
 package io.kvorum.kubelet.server;
 
+import io.kvorum.http.ClientRequest;
 import io.kvorum.http.Exchange;
 import io.kvorum.kubelet.node.ApiOutage;
 import io.kvorum.model.Sha256;
 import io.kvorum.model.SubjectName;
+import io.kvorum.model.share.ClientKey;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,10 +27,6 @@ final class KubeletAuth {
 
     private static final Duration ALLOWED = Duration.ofMinutes(5);
     private static final Duration REFUSED = Duration.ofSeconds(30);
-    /** Keeps clients with invalid tokens from overloading the API server. */
-    private static final int MAX_AT_ONCE = 8;
-
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
     private static final String BEARER = "bearer ";
 
     /** The result of authentication and authorization. */
@@ -42,7 +39,7 @@ final class KubeletAuth {
     private record Right(Caller caller, String verb, String subresource) {}
 
     private final AccessReviews reviews;
-    private final Semaphore turns = new Semaphore(MAX_AT_ONCE);
+    private final ReviewLimit limit = new ReviewLimit();
     /** Keyed by the token's hash, so that no token stays in memory. */
     private final ExpiringCache<String, Optional<Caller>> callers;
 
@@ -62,14 +59,25 @@ final class KubeletAuth {
                 .filter(text -> text.regionMatches(true, 0, BEARER, 0, BEARER.length()))
                 .map(text -> text.substring(BEARER.length()).strip())
                 .filter(text -> !text.isEmpty());
-        return judge(subject, token, RequiredPermission.of(exchange.method(), exchange.path()));
+        Optional<ClientRequest> request = exchange.clientRequest();
+        ClientKey source = request.map(ClientRequest::client).orElseGet(() -> ClientKey.ofAddress(null));
+        Verdict verdict = judge(subject, token, RequiredPermission.of(exchange.method(), exchange.path()), source);
+        if (verdict == Verdict.WELCOME && request.isPresent()) {
+            request.get().allowPauses();
+            if (subject.isEmpty()) {
+                // If the user's share is used up, the request stays in that of its address.
+                token.flatMap(text -> holder(text, source))
+                        .ifPresent(caller -> request.get().authenticated(ClientKey.ofUser(caller.user())));
+            }
+        }
+        return verdict;
     }
 
-    Verdict judge(Optional<SubjectName> subject, Optional<String> token, RequiredPermission wanted) {
+    Verdict judge(Optional<SubjectName> subject, Optional<String> token, RequiredPermission wanted, ClientKey source) {
         if (subject.filter(KubeletAuth::isAlwaysAllowed).isPresent()) {
             return Verdict.WELCOME;
         }
-        Optional<Caller> caller = subject.map(KubeletAuth::named).or(() -> token.flatMap(this::holder));
+        Optional<Caller> caller = subject.map(KubeletAuth::named).or(() -> token.flatMap(text -> holder(text, source)));
         if (caller.isEmpty()) {
             return Verdict.UNKNOWN;
         }
@@ -78,33 +86,26 @@ final class KubeletAuth {
         return isAllowed ? Verdict.WELCOME : Verdict.FORBIDDEN;
     }
 
-    private Optional<Caller> holder(String token) {
-        return asking(() -> callers.get(Sha256.hex(token), hash -> reviews.whoHas(token)), Optional.empty());
+    private Optional<Caller> holder(String token, ClientKey source) {
+        return review(source, callers, Sha256.hex(token), _ -> reviews.whoHas(token))
+                .flatMap(caller -> caller);
     }
 
     private boolean may(Right right) {
-        return asking(
-                () -> rights.get(right, each -> reviews.mayUse(each.caller(), each.verb(), each.subresource())), false);
+        ClientKey client = ClientKey.ofUser(right.caller().user());
+        return review(client, rights, right, each -> reviews.mayUse(each.caller(), each.verb(), each.subresource()))
+                .orElse(false);
     }
 
-    /** Runs a request to the API server. If the API server does not respond, returns {@code otherwise}, so that access is denied. */
-    private <T> T asking(java.util.function.Supplier<T> question, T otherwise) {
-        boolean isOurTurn = false;
+    /** Returns a cached result, or requests one from the API server; empty if that fails, so that access is denied. */
+    private <K, V> Optional<V> review(ClientKey client, ExpiringCache<K, V> cache, K key, Function<K, V> request) {
         try {
-            isOurTurn = turns.tryAcquire(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);
-            return isOurTurn ? question.get() : otherwise;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return otherwise;
+            return cache.known(key).or(() -> limit.run(client, () -> cache.get(key, request)));
         } catch (RuntimeException failure) {
             (ApiOutage.isCauseOf(failure) ? LOG.atDebug() : LOG.atWarn())
                     .addKeyValue("reason", failure.getMessage())
                     .log("failed to authenticate or authorize a kubelet API request");
-            return otherwise;
-        } finally {
-            if (isOurTurn) {
-                turns.release();
-            }
+            return Optional.empty();
         }
     }
 

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.kubelet.server.KubeletAuth.Verdict;
 import io.kvorum.model.SubjectName;
+import io.kvorum.model.share.ClientKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KubeletAuthTest {
     private static final Caller SCRAPER =
             new Caller("system:serviceaccount:monitoring:prometheus", "u1", List.of(), Collections.emptySortedMap());
+    private static final ClientKey SOURCE = new ClientKey(ClientKey.Kind.ADDRESS, "192.0.2.1");
     private static final RequiredPermission METRICS = RequiredPermission.of("GET", "/metrics/resource");
 
     private Instant now = Instant.parse("2026-01-02T03:04:05Z");
@@ -27,9 +30,14 @@ class KubeletAuthTest {
     private static final class Cluster implements AccessReviews {
         final List<String> asked = new ArrayList<>();
         boolean isDown;
+        final CompletableFuture<Boolean> slowReviews = new CompletableFuture<>();
 
         @Override
         public Optional<Caller> whoHas(String token) {
+            if (token.startsWith("slow")) {
+                slowReviews.join();
+                return Optional.empty();
+            }
             asked.add(token);
             if (isDown) {
                 throw new IllegalStateException("no route");
@@ -41,6 +49,28 @@ class KubeletAuthTest {
         public boolean mayUse(Caller caller, String verb, String subresource) {
             asked.add(caller.user() + " " + verb + " " + subresource);
             return verb.equals("get") && subresource.equals("metrics");
+        }
+    }
+
+    @Test
+    void invalidTokensFromOneAddressDoNotBlockOtherClients() {
+        var flooder = new ClientKey(ClientKey.Kind.ADDRESS, "192.0.2.2");
+        try {
+            for (int i = 0; i < 20; i++) {
+                Optional<String> token = Optional.of("slow" + i);
+                Thread thread =
+                        Thread.startVirtualThread(() -> callers.judge(Optional.empty(), token, METRICS, flooder));
+                while (thread.getState() == Thread.State.RUNNABLE) {
+                    Thread.onSpinWait();
+                }
+            }
+
+            assertThat(byToken("good", METRICS)).isEqualTo(Verdict.WELCOME);
+            assertThat(callers.judge(Optional.empty(), Optional.of("good"), METRICS, flooder))
+                    .as("a cached token needs no review")
+                    .isEqualTo(Verdict.WELCOME);
+        } finally {
+            cluster.slowReviews.complete(true);
         }
     }
 
@@ -60,7 +90,8 @@ class KubeletAuthTest {
         assertThat(byToken("good", METRICS)).isEqualTo(Verdict.WELCOME);
         assertThat(byToken("good", RequiredPermission.of("GET", "/pods"))).isEqualTo(Verdict.FORBIDDEN);
         assertThat(byToken("bad", METRICS)).isEqualTo(Verdict.UNKNOWN);
-        assertThat(callers.judge(Optional.empty(), Optional.empty(), METRICS)).isEqualTo(Verdict.UNKNOWN);
+        assertThat(callers.judge(Optional.empty(), Optional.empty(), METRICS, SOURCE))
+                .isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
@@ -121,10 +152,10 @@ class KubeletAuthTest {
     }
 
     private Verdict byCertificate(String subject) {
-        return callers.judge(Optional.of(subject(subject)), Optional.empty(), METRICS);
+        return callers.judge(Optional.of(subject(subject)), Optional.empty(), METRICS, SOURCE);
     }
 
     private Verdict byToken(String token, RequiredPermission wanted) {
-        return callers.judge(Optional.empty(), Optional.of(token), wanted);
+        return callers.judge(Optional.empty(), Optional.of(token), wanted, SOURCE);
     }
 }

@@ -15,7 +15,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
@@ -160,10 +159,12 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     NettyServerBuilder serverBuilder() {
+        var pending = new PendingConnections();
         var builder = NettyServerBuilder.forAddress(bind)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
-                .channelType(NioServerSocketChannel.class)
+                .channelFactory(pending::newListener)
+                .addTransportFilter(pending)
                 .directExecutor()
                 .withChildOption(ChannelOption.ALLOCATOR, buffers)
                 .maxInboundMessageSize(LARGEST_MESSAGE)

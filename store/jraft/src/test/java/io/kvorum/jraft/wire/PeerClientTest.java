@@ -1,6 +1,7 @@
 package io.kvorum.jraft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -13,8 +14,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -89,6 +92,38 @@ class PeerClientTest {
             server.shutdown();
         } finally {
             burst.countDown();
+        }
+    }
+
+    @Test
+    void silentConnectionsReplaceEachOtherButNotThoseOfAPeer() throws Exception {
+        List<Socket> silent = new ArrayList<>();
+        try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
+                PeerNetwork local = network(here, timers);
+                PeerNetwork remote = network(there, timers)) {
+            var server = new PeerServer(remote);
+            server.registerProcessor(new Echo());
+            server.init(null);
+            var client = new PeerClient(local);
+            try {
+                client.awaitFirstConnection(PeerName.of(there), SOON);
+                assertThat(client.ask(PeerName.of(there), PING, SOON)).succeedsWithin(SOON);
+                for (int i = 0; i < 2 * PendingConnections.MAX; i++) {
+                    silent.add(new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            there.peerAddress().getPort()));
+                }
+
+                silent.getFirst().setSoTimeout(10_000); // shorter than the keepalive's timeout
+                assertThatNoException().isThrownBy(silent.getFirst().getInputStream()::readAllBytes);
+                assertThat(client.ask(PeerName.of(there), PING, SOON)).succeedsWithin(SOON);
+            } finally {
+                for (Socket socket : silent) {
+                    socket.close();
+                }
+                client.shutdown();
+                server.shutdown();
+            }
         }
     }
 
