@@ -3,6 +3,7 @@ package io.kvorum.membership;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.InformerScope;
 import io.kvorum.client.informer.Informers;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 /** Reports the cluster's servers, from the endpoints of the Service {@code kubernetes}. Runs in the background until it is closed. */
 public final class ServerListWatcher implements AutoCloseable {
     private static final Duration FIRST_LIST = Duration.ofSeconds(30);
-    private static final String SERVICE = "kubernetes";
+    private static final ObjectKey SLICE = new ObjectKey("default", "kubernetes");
 
     private final Consumer<List<ServerAddress>> told;
     private final Informers informers;
@@ -45,16 +46,14 @@ public final class ServerListWatcher implements AutoCloseable {
     }
 
     private void tell() {
+        told.accept(servers(slices.all()));
+    }
+
+    /** Reads only the slice that the API servers maintain. Users of its namespace can create others with the Service's label. */
+    static List<ServerAddress> servers(List<EndpointSlice> slices) {
         List<ServerAddress> servers = new ArrayList<>();
-        for (EndpointSlice slice : slices.all()) {
-            if (SERVICE.equals(
-                    slice.getMetadata().getLabels() == null
-                            ? null
-                            : slice.getMetadata().getLabels().get("kubernetes.io/service-name"))) {
-                addAll(servers, slice);
-            }
-        }
-        told.accept(servers);
+        slices.stream().filter(slice -> ObjectKey.of(slice).equals(SLICE)).forEach(slice -> addAll(servers, slice));
+        return servers;
     }
 
     private static void addAll(List<ServerAddress> servers, EndpointSlice slice) {

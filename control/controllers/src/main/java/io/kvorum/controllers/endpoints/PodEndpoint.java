@@ -8,8 +8,10 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.OptionalFields;
+import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -71,13 +73,15 @@ record PodEndpoint(Pod pod, List<Port> ports) {
                 .findFirst();
     }
 
-    /** Returns the pod's address in the given family, {@code IPv4} or {@code IPv6}. */
+    /** Returns the pod's address in the given family, {@code IPv4} or {@code IPv6}. Omits one that would make all endpoints invalid. */
     Optional<String> address(String family) {
         Stream<String> all = Stream.concat(
                 Stream.of(pod.getStatus().getPodIP()),
                 pod.getStatus().getPodIPs().stream().map(PodIP::getIp));
-        return all.filter(address -> address != null && !address.isEmpty())
-                .filter(address -> address.contains(":") == family.equals("IPv6"))
+        return all.filter(Objects::nonNull)
+                .flatMap(address -> IpNetwork.address(address).stream())
+                .filter(address -> address.isUnicastBeyondHost() && address.isIpv4() != family.equals("IPv6"))
+                .map(IpNetwork::addressText)
                 .findFirst();
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.controllers.nodelifecycle;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.informer.Informer;
 import io.kvorum.controllers.ControllerContext;
 import java.time.Duration;
 import java.util.List;
@@ -18,13 +19,14 @@ public final class NodeIpam {
     private static final Duration REPEAT_REPORT = Duration.ofMinutes(30);
 
     private final PodCidrs cidrs;
+    private final Informer<Node> nodes;
     private final EventRecorder events;
     private final Map<String, Long> reportedNanos = new ConcurrentHashMap<>();
 
     public NodeIpam(ControllerContext context, PodCidrs cidrs) {
         this.cidrs = cidrs;
         this.events = context.events();
-        context.informers().of(Node.class).onChange((_, after) -> {
+        this.nodes = context.informers().of(Node.class).onChange((_, after) -> {
             if (after != null) {
                 occupy(after);
             }
@@ -47,6 +49,9 @@ public final class NodeIpam {
             return List.of();
         }
         List<String> allocated = cidrs.allocate(name);
+        if (allocated.isEmpty()) {
+            allocated = cidrs.reclaimAndAllocate(name, nodes.all());
+        }
         if (allocated.isEmpty()) {
             reportExhaustion(node);
         }

@@ -1,5 +1,7 @@
 package io.kvorum.controllers.nodelifecycle;
 
+import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.client.objects.PodCidrOwners;
 import io.kvorum.model.IpNetwork;
 import java.util.HashMap;
 import java.util.List;
@@ -8,14 +10,15 @@ import java.util.function.BiConsumer;
 
 /** Allocates to each node the lowest free pod CIDR of each cluster CIDR. Thread-safe. */
 public final class PodCidrs {
+    private final List<IpNetwork> ranges;
     private final List<SubnetPool> pools;
 
     /** The pod CIDRs of each node: those seen on the Node, or those allocated to it and perhaps not written yet. */
     private final Map<String, List<String>> byNode = new HashMap<>();
 
     public PodCidrs(List<String> clusterCidrs, int maskIpv4, int maskIpv6) {
-        this.pools = clusterCidrs.stream()
-                .map(IpNetwork::parse)
+        this.ranges = clusterCidrs.stream().map(IpNetwork::parse).toList();
+        this.pools = ranges.stream()
                 .map(range -> new SubnetPool(range, range.isIpv4() ? maskIpv4 : maskIpv6))
                 .toList();
     }
@@ -44,6 +47,16 @@ public final class PodCidrs {
             }
         }
         return byNode.getOrDefault(node, List.of());
+    }
+
+    /** Like {@link #allocate}, but also uses the invalid pod CIDRs of these nodes, to which no node has a route. */
+    synchronized List<String> reclaimAndAllocate(String node, List<Node> nodes) {
+        List<PodCidrOwners> owners =
+                ranges.stream().map(range -> new PodCidrOwners(nodes, range)).toList();
+        nodes.stream()
+                .filter(other -> owners.stream().allMatch(each -> each.rejects(other)))
+                .forEach(other -> release(other.getMetadata().getName()));
+        return allocate(node);
     }
 
     public synchronized void release(String node) {

@@ -2,6 +2,8 @@ package io.kvorum.controllers.nodelifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.kvorum.model.IpNetwork;
 import java.util.HashMap;
 import java.util.List;
@@ -50,5 +52,28 @@ class PodCidrsTest {
         assertThat(cidrs.allocate("first")).containsExactly("10.42.0.0/24", "fd00::/64");
         cidrs.release("first");
         assertThat(cidrs.allocate("second")).containsExactly("10.42.0.0/24", "fd00::/64");
+    }
+
+    private static Node node(String name, String podCidr) {
+        return new NodeBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withNewSpec()
+                .withPodCIDR(podCidr)
+                .endSpec()
+                .build();
+    }
+
+    @Test
+    void anInvalidPodCidrDoesNotExhaustTheClusterCidr() {
+        PodCidrs cidrs = new PodCidrs(List.of("10.42.0.0/23"), 24, 64);
+        List<Node> nodes = List.of(node("a", "10.42.0.0/24"), node("b", "10.42.0.0/23"), node("c", "10.0.0.0/8"));
+        nodes.forEach(node -> cidrs.occupy(
+                node.getMetadata().getName(), List.of(node.getSpec().getPodCIDR())));
+
+        assertThat(cidrs.allocate("d")).isEmpty();
+        assertThat(cidrs.reclaimAndAllocate("d", nodes)).containsExactly("10.42.1.0/24");
+        assertThat(cidrs.reclaimAndAllocate("e", nodes)).isEmpty();
     }
 }
