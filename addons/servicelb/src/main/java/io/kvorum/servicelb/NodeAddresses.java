@@ -1,9 +1,9 @@
 package io.kvorum.servicelb;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.IpNetwork;
 import java.net.InetAddress;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Filters out virtual IPs that are a node's own address, because claiming one would disconnect that node. Created before the informers
- * start. Thread-safe.
+ * Filters out virtual IPs that are a server's own address, because claiming one would disconnect that server. Agents do not count, because
+ * they can report any address. Created before the informers start. Thread-safe.
  */
 public final class NodeAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
@@ -30,27 +30,19 @@ public final class NodeAddresses {
     /** @param changed called when the nodes are synced, and when a node's address changes; must not block */
     public NodeAddresses(Informers informers, Runnable changed) {
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
-            if (!of(before).equals(of(after))) {
+            if (!ofServer(before).equals(ofServer(after))) {
                 changed.run();
             }
         });
-        nodes.addIndex(
-                BY_ADDRESS,
-                node -> of(node).stream()
-                        .flatMap(each -> IpNetwork.address(each.getAddress()).stream())
-                        .map(IpNetwork::addressText)
-                        .distinct()
-                        .toList());
+        nodes.addIndex(BY_ADDRESS, NodeAddresses::ofServer);
         nodes.onListed(changed);
     }
 
-    static List<NodeAddress> of(@Nullable Node node) {
-        return node == null || node.getStatus() == null
-                ? List.of()
-                : node.getStatus().getAddresses();
+    static List<String> ofServer(@Nullable Node node) {
+        return node != null && NodeClaims.isServer(node) ? NodeClaims.addresses(node) : List.of();
     }
 
-    /** The addresses that no node has; empty until the nodes are synced. */
+    /** The addresses that no server has; empty until the nodes are synced. */
     public List<InetAddress> without(List<InetAddress> wanted) {
         return nodes.isListed() ? wanted.stream().filter(this::isFree).toList() : List.of();
     }

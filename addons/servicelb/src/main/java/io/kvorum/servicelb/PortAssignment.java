@@ -2,17 +2,19 @@ package io.kvorum.servicelb;
 
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.objects.NodeState;
+import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +22,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the nodes that serve each Service: ready nodes with suitable labels and taints on which its ports are free. A Service keeps
- * the ports it has; otherwise the older Service wins. Single-use and not thread-safe.
+ * the ports it has; otherwise a Service in kube-system wins, and then the older one. Single-use and not thread-safe.
  */
 final class PortAssignment {
     private static final String ENABLED = "svccontroller.k3s.cattle.io/enablelb";
@@ -35,12 +38,20 @@ final class PortAssignment {
     private static final Set<String> TOLERATED =
             Set.of("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "CriticalAddonsOnly");
 
-    private static final String SERVER = "node-role.kubernetes.io/control-plane";
     private static final String OF_STATE = "node.kubernetes.io/";
 
-    /** @param obstacle the reason why some or all addresses are missing */
-    record Outcome(List<String> addresses, Optional<String> obstacle) {
+    /**
+     * The addresses of one Service.
+     *
+     * @param ofAgents the addresses that only agents report
+     * @param obstacle the reason why some or all addresses are missing
+     */
+    record Outcome(List<String> addresses, Set<String> ofAgents, Optional<String> obstacle) {
         static final Outcome NONE = new Outcome(List.of(), Optional.empty());
+
+        Outcome(List<String> addresses, Optional<String> obstacle) {
+            this(addresses, Set.of(), obstacle);
+        }
     }
 
     private final List<Node> nodes;
@@ -48,15 +59,21 @@ final class PortAssignment {
     private final Map<ObjectKey, Set<String>> nodesOfEndpoints;
     private final LoadBalancerSettings offer;
     private final VirtualAssignment virtual;
-    /** The holder of each port that is in use, by node. */
-    private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
+    private final PortHolders holders = new PortHolders();
+
+    /** The internal addresses of the servers, which no agent contributes. */
+    private final Set<String> serverAddresses;
     /** The ports assigned to Services, by node. */
     private final Map<String, List<NodePort>> served = new HashMap<>();
 
     /** @param services all candidate Services */
     PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, LoadBalancerSettings offer) {
         this.offer = offer;
-        this.virtual = new VirtualAssignment(offer.pool(), all, services);
+        this.virtual = new VirtualAssignment(offer, all, services, holders);
+        this.serverAddresses = all.stream()
+                .filter(NodeClaims::isServer)
+                .flatMap(node -> NodeClaims.addresses(node, "InternalIP").stream())
+                .collect(Collectors.toSet());
         this.nodes = all.stream()
                 .filter(PortAssignment::isFit)
                 .sorted(Comparator.comparing(PortAssignment::name))
@@ -97,11 +114,16 @@ final class PortAssignment {
                         one.getMetadata().getLabels(), other.getMetadata().getLabels())
                 && Objects.equals(
                         one.getMetadata().getAnnotations(), other.getMetadata().getAnnotations())
-                && NodeAddresses.of(one).equals(NodeAddresses.of(other));
+                && NodeClaims.addresses(one).equals(NodeClaims.addresses(other));
     }
 
     void take(HostPorts.Taken port) {
-        taken.computeIfAbsent(port.node(), each -> new HashMap<>()).putIfAbsent(port.port(), port.holder());
+        holders.take(port);
+    }
+
+    /** Returns the ports that {@link #serve(List)} assigned. */
+    Set<HostPorts.Taken> assigned() {
+        return holders.assigned();
     }
 
     /** Assigns ports to the Services and returns the outcomes in assignment order. */
@@ -109,8 +131,9 @@ final class PortAssignment {
         Map<Service, Outcome> outcomes = new LinkedHashMap<>();
         services.stream()
                 .filter(PortAssignment::isBalanced)
-                .sorted(Comparator.comparing(
-                                (Service service) -> addresses(service).isEmpty())
+                .sorted(Comparator.comparing((Service service) -> !keepsAddress(service))
+                        .thenComparing(service -> addresses(service).isEmpty())
+                        .thenComparing(service -> !HostPorts.isOfSystem(service))
                         .thenComparing(service -> service.getMetadata().getCreationTimestamp())
                         .thenComparing(ObjectKey::of))
                 .forEach(service -> outcomes.put(
@@ -119,15 +142,19 @@ final class PortAssignment {
         return outcomes;
     }
 
+    private boolean keepsAddress(Service service) {
+        return VirtualAssignment.isMeant(offer.pool(), service)
+                ? virtual.present(service).isPresent()
+                : !addresses(service).isEmpty();
+    }
+
     /** Returns the ports that are assigned to Services on the node. Call it after {@link #serve(List)}. */
     List<NodePort> servedAt(Node node) {
         return served.getOrDefault(name(node), List.of());
     }
 
     private Outcome serve(Service service) {
-        List<NodePort> ports = service.getSpec().getPorts().stream()
-                .map(port -> NodePort.of(port.getProtocol(), port.getPort()))
-                .toList();
+        List<NodePort> ports = NodePort.allOf(service);
         Optional<NodePort> ofNodes = ports.stream()
                 .filter(port -> offer.portsOfNodes().contains(port.number()))
                 .findFirst();
@@ -139,32 +166,36 @@ final class PortAssignment {
         }
         Set<String> addresses = new TreeSet<>(Comparator.comparing(PortAssignment::sortable));
         Set<String> obstacles = new TreeSet<>();
-        String self = HostPorts.holder(service);
+        Set<String> trusted = new HashSet<>();
         for (Node node : nodes) {
             if (isMeant(node, service)) {
-                Map<NodePort, String> held = taken.computeIfAbsent(name(node), each -> new HashMap<>());
-                Optional<NodePort> busy = ports.stream()
-                        .filter(port -> !held.getOrDefault(port, self).equals(self))
-                        .findFirst();
+                Optional<HostPorts.Taken> busy = holders.assign(name(node), service);
                 if (busy.isPresent()) {
-                    obstacles.add("%s uses port %s of node %s".formatted(held.get(busy.get()), busy.get(), name(node)));
+                    obstacles.add("%s uses port %s of node %s"
+                            .formatted(busy.get().holder(), busy.get().port(), name(node)));
                 } else {
-                    ports.forEach(port -> held.put(port, self));
                     served.computeIfAbsent(name(node), _ -> new ArrayList<>()).addAll(ports);
-                    address(node).filter(address -> isOpen(node, service)).ifPresent(addresses::add);
+                    Optional<String> address = address(node).filter(_ -> isOpen(node, service));
+                    address.ifPresent(addresses::add);
+                    address.filter(_ -> NodeClaims.isServer(node)).ifPresent(trusted::add);
                 }
             }
         }
         if (!addresses.isEmpty()) {
+            // Services on different nodes may share a port, but not on the virtual IP.
             offer.virtualAddress()
-                    .filter(address -> isOpenAtServers(address, service) && areFree(ports, address, self))
-                    .ifPresent(addresses::add);
+                    .filter(address -> isOpenAtServers(address, service)
+                            && holders.assign(PortHolders.virtual(address), service)
+                                    .isEmpty())
+                    .ifPresent(trusted::add);
+            addresses.addAll(trusted);
         }
         String why = obstacles.isEmpty()
                 ? "no node is eligible for the Service or runs its pods"
                 : String.join("; ", obstacles);
         return new Outcome(
                 List.copyOf(addresses),
+                addresses.stream().filter(address -> !trusted.contains(address)).collect(Collectors.toSet()),
                 addresses.isEmpty() ? Optional.of("no load balancer: " + why) : Optional.empty());
     }
 
@@ -174,22 +205,10 @@ final class PortAssignment {
      * restarts.
      */
     private boolean isOpenAtServers(String virtualAddress, Service service) {
-        Stream<Node> servers =
-                nodes.stream().filter(node -> label(node.getMetadata(), SERVER).isPresent());
+        Stream<Node> servers = nodes.stream().filter(NodeClaims::isServer);
         return addresses(service).contains(virtualAddress)
                 ? servers.anyMatch(node -> isOpen(node, service))
                 : servers.allMatch(node -> isOpen(node, service));
-    }
-
-    /**
-     * Reserves the ports on the virtual IP; returns false on a conflict. Services on different nodes may share a port, but not on that
-     * IP.
-     */
-    private boolean areFree(List<NodePort> ports, String virtualAddress, String holder) {
-        Map<NodePort, String> held = taken.computeIfAbsent(virtualAddress, each -> new HashMap<>());
-        return ports.stream()
-                .allMatch(port ->
-                        held.merge(port, holder, (before, now) -> before).equals(holder));
     }
 
     private boolean isMeant(Node node, Service service) {
@@ -256,13 +275,14 @@ final class PortAssignment {
     }
 
     /** The node's address for external clients, if it has one. */
-    private static Optional<String> address(Node node) {
-        List<NodeAddress> all =
-                Optional.ofNullable(node.getStatus().getAddresses()).orElse(List.of());
-        return Stream.of("ExternalIP", "InternalIP")
-                .flatMap(type -> all.stream().filter(address -> type.equals(address.getType())))
-                .map(NodeAddress::getAddress)
-                .filter(address -> !address.contains(":"))
+    private Optional<String> address(Node node) {
+        return NodeClaims.addresses(node).stream()
+                .filter(address -> IpNetwork.address(address)
+                        .filter(parsed -> parsed.isIpv4() && parsed.isUnicastBeyondHost())
+                        .isPresent())
+                .filter(address -> NodeClaims.isServer(node)
+                        || !(serverAddresses.contains(address)
+                                || offer.virtualAddress().equals(Optional.of(address))))
                 .findFirst();
     }
 

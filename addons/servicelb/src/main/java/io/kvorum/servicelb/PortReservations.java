@@ -40,11 +40,11 @@ public final class PortReservations {
         return loop;
     }
 
-    /** Returns the pods' host ports, without those that a Service already held on the node when the pod was bound. */
-    static List<HostPorts.Taken> withoutReserved(List<HostPorts.Taken> ofPods, List<Node> nodes) {
+    /** Returns the ports of pods or Services, without those that a load balancer already held on the node. */
+    static List<HostPorts.Taken> withoutReserved(List<HostPorts.Taken> ports, List<Node> nodes) {
         Map<String, Set<String>> reserved = new HashMap<>();
         nodes.forEach(node -> reserved.put(node.getMetadata().getName(), LoadBalancerPorts.of(node)));
-        return ofPods.stream()
+        return ports.stream()
                 .filter(taken -> !reserved.getOrDefault(taken.node(), Set.of()).contains(entry(taken.port())))
                 .toList();
     }

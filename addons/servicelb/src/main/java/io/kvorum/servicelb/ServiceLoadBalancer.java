@@ -1,5 +1,6 @@
 package io.kvorum.servicelb;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngressBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -8,25 +9,30 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.AgentAddresses;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The ServiceLB controller: writes node addresses into the status of LoadBalancer Services. One instance per leader term, created before
@@ -35,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceLoadBalancer implements AutoCloseable {
     /** The name for {@code --disable}. */
     public static final String NAME = "servicelb";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceLoadBalancer.class);
+    private static final Duration RETRY_REJECTED = Duration.ofSeconds(2);
 
     /** The only work queue key, because one Service's ports affect all others. */
     private static final ObjectKey ALL = ObjectKey.ofCluster("services");
@@ -60,10 +69,17 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     private final Informer<Pod> pods;
     private final EventRecorder events;
     private final ControlLoop loop;
+    private final InstantSource clock;
     /** The last warning for each Service without an address. Used only by the control loop's thread. */
     private final Map<ObjectKey, String> told = new HashMap<>();
     /** The last assignment of each Service. Used only by the control loop's thread. */
     private final Map<ObjectKey, Given> given = new HashMap<>();
+
+    /** The ports of the last assignment. A status does not show them, so a changed Service could otherwise take those of a newer one. */
+    private Set<HostPorts.Taken> held = Set.of();
+
+    /** The objects whose last update the API server rejected. Used only by the control loop's thread. */
+    private Set<ObjectKey> rejected = Set.of();
 
     private long pauseEndNanos = System.nanoTime();
 
@@ -79,6 +95,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             InstantSource clock) {
         this.api = new ObjectApi(client);
         this.offer = offer;
+        this.clock = clock;
         this.reservations = new PortReservations(api);
         this.events = new EventRecorder(api, "service-lb-controller", host, clock);
         this.loop = new ControlLoop(NAME, 1, this::reconcile);
@@ -146,7 +163,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             return Result.again(pause);
         }
         assign();
-        return Result.done();
+        return rejected.isEmpty() ? Result.done() : Result.again(RETRY_REJECTED);
     }
 
     private void assign() {
@@ -167,17 +184,49 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             PortReservations.withoutReserved(HostPorts.of(pods.byIndex(INDEX, USES_PORTS)), allNodes)
                     .forEach(assignment::take);
             HostPorts.ofNodes(allNodes).forEach(assignment::take);
-            HostPorts.ofServices(withPorts, allNodes).forEach(assignment::take);
+            PortReservations.withoutReserved(HostPorts.ofServices(withPorts, allNodes), allNodes)
+                    .forEach(assignment::take);
+            stillRequested(concerned).forEach(assignment::take);
         }
         Map<Service, PortAssignment.Outcome> outcomes = assignment.serve(concerned);
+        changed(!assignment.assigned().containsAll(held)); // Released ports are free for the next assignment.
+        held = assignment.assigned();
+        Set<ObjectKey> failed = new HashSet<>();
         // a node that is down keeps its reservations, or the pods of a DaemonSet would take the ports meanwhile
         allNodes.stream()
                 .filter(NodeState::isReady)
-                .forEach(node -> reservations.write(node, assignment.servedAt(node)));
-        outcomes.forEach(this::write);
+                .forEach(node -> update(node, () -> reservations.write(node, assignment.servedAt(node)), failed));
+        outcomes.forEach((service, outcome) -> update(service, () -> write(service, outcome), failed));
         concerned.stream()
                 .filter(service -> !PortAssignment.isBalanced(service) && PortAssignment.isOurs(service))
-                .forEach(service -> write(service, PortAssignment.Outcome.NONE));
+                .forEach(service -> update(service, () -> write(service, PortAssignment.Outcome.NONE), failed));
+        rejected = failed;
+    }
+
+    private Stream<HostPorts.Taken> stillRequested(List<Service> concerned) {
+        Map<String, Set<NodePort>> requested = concerned.stream()
+                .filter(PortAssignment::isBalanced)
+                .collect(Collectors.toMap(HostPorts::holder, service -> Set.copyOf(NodePort.allOf(service))));
+        return held.stream()
+                .filter(port -> requested.getOrDefault(port.holder(), Set.of()).contains(port.port()));
+    }
+
+    /** Keeps an object that cannot be updated, for example because its annotations are at the size limit, from affecting the others. */
+    private void update(HasMetadata object, Runnable write, Set<ObjectKey> failed) {
+        try {
+            write.run();
+        } catch (KubernetesClientException failure) {
+            if (failure.getCode() < 400 || failure.getCode() > 500 || failure.getCode() == 429) {
+                throw failure; // The API server is unavailable for all objects.
+            }
+            ObjectKey key = ObjectKey.of(object);
+            failed.add(key);
+            (rejected.contains(key) ? LOG.atDebug() : LOG.atWarn())
+                    .addKeyValue("kind", object.getKind())
+                    .addKeyValue("key", key)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("failed to update an object for ServiceLB; retrying");
+        }
     }
 
     private void write(Service service, PortAssignment.Outcome outcome) {
@@ -187,7 +236,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             return;
         }
         List<String> before = PortAssignment.addresses(service);
-        if (before.equals(outcome.addresses())) {
+        if (before.equals(outcome.addresses()) && AgentAddresses.of(service).equals(outcome.ofAgents())) {
             tell(service, outcome);
             return;
         }
@@ -208,6 +257,8 @@ public final class ServiceLoadBalancer implements AutoCloseable {
                         ObjectKey.of(service),
                         live -> new ServiceBuilder(live)
                                 .editOrNewStatus()
+                                .withConditions(
+                                        AgentAddresses.conditionsWith(live, outcome.ofAgents(), clock.instant()))
                                 .withNewLoadBalancer()
                                 .withIngress(ingress)
                                 .endLoadBalancer()
@@ -228,14 +279,13 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     private boolean isOverruled(Service service, List<String> before, PortAssignment.Outcome outcome) {
         Given last = given.get(ObjectKey.of(service));
         return !before.isEmpty()
+                && !before.equals(outcome.addresses())
                 && last != null
                 && last.addresses().equals(outcome.addresses())
                 && last.revision() < revision(service)
                 && nodes.all().stream()
-                        .map(Node::getStatus)
-                        .filter(Objects::nonNull)
-                        .flatMap(status -> status.getAddresses().stream())
-                        .noneMatch(address -> before.contains(address.getAddress()));
+                        .flatMap(node -> NodeClaims.addresses(node).stream())
+                        .noneMatch(before::contains);
     }
 
     private static long revision(Service service) {
@@ -250,10 +300,15 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         }
     }
 
-    /** Removes K3s's ServiceLB pods, which hold node ports and remain after a migration from K3s. */
+    /**
+     * Removes K3s's ServiceLB pods, which hold node ports and remain after a migration from K3s. With {@code --servicelb-namespace}, K3s
+     * creates them outside kube-system, where the label alone does not identify them.
+     */
     private void removePodsOfK3s() {
         api.client().apps().daemonSets().inAnyNamespace().list().getItems().stream()
                 .filter(set -> HostPorts.isOfK3s(set.getSpec().getTemplate().getMetadata()))
+                .filter(set ->
+                        HostPorts.isOfSystem(set) || set.getMetadata().getName().startsWith("svclb-"))
                 .forEach(set -> api.delete(set, ObjectApi.Dependents.BACKGROUND));
     }
 

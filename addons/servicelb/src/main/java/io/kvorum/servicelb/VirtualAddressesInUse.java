@@ -5,7 +5,6 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +40,8 @@ public final class VirtualAddressesInUse {
                 .toList();
     }
 
-    /** Returns the virtual IPs of a Service that uses the pool. Other Services have node addresses, which may be in the pool by mistake. */
     private Stream<String> addresses(Service service) {
-        return PortAssignment.isBalanced(service) && VirtualAssignment.isMeant(pool, service)
-                ? PortAssignment.addresses(service).stream()
-                        .filter(Objects::nonNull)
-                        .filter(pool::contains)
-                : Stream.empty();
+        return VirtualAssignment.inStatus(pool, service);
     }
 
     /** Returns the virtual IPs that are currently in use, without duplicates. */

@@ -1,16 +1,17 @@
 package io.kvorum.servicelb;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.Service;
+import io.kvorum.client.objects.AgentAddresses;
+import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.servicelb.PortAssignment.Outcome;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,22 +25,42 @@ final class VirtualAssignment {
     private static final List<String> ANNOTATIONS =
             List.of("kube-vip.io/loadbalancerIPs", "metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs");
 
+    private final LoadBalancerSettings offer;
     private final AddressPool pool;
-    /** Node addresses that are in the pool by mistake. Claiming one would disconnect its node. */
-    private final Set<String> ofNodes;
-    /** The Service that uses each port, by address. */
-    private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
+    private final PortHolders holders;
+    /**
+     * Node addresses that are in the pool by mistake. Claiming one would disconnect its node. An agent can report any address, so its
+     * addresses count only while no Service has them.
+     */
+    private final Set<String> ofNodes = new HashSet<>();
+
+    /** The addresses that Services have or request. */
+    private final Set<String> taken = new HashSet<>();
 
     /** @param services all Services, so that an address that one Service requests is never assigned to another Service */
-    VirtualAssignment(AddressPool pool, List<Node> nodes, List<Service> services) {
-        this.pool = pool;
-        this.ofNodes = nodes.stream()
-                .filter(node -> node.getStatus() != null)
-                .flatMap(node -> Optional.ofNullable(node.getStatus().getAddresses()).orElse(List.of()).stream())
-                .map(NodeAddress::getAddress)
+    VirtualAssignment(LoadBalancerSettings offer, List<Node> nodes, List<Service> services, PortHolders holders) {
+        this.offer = offer;
+        this.pool = offer.pool();
+        this.holders = holders;
+        nodes.forEach(node -> ofNodes.addAll(NodeAddresses.ofServer(node)));
+        services.forEach(service -> present(service).ifPresent(taken::add));
+        nodes.stream()
+                .flatMap(node -> NodeClaims.addresses(node).stream())
+                .filter(address -> !taken.contains(address))
+                .forEach(ofNodes::add);
+        services.forEach(service -> named(pool, service).ifPresent(taken::add));
+    }
+
+    /** Returns the virtual IPs of a Service that uses the pool. Other Services have node addresses, which may be in the pool by mistake. */
+    static Stream<String> inStatus(AddressPool pool, Service service) {
+        if (!PortAssignment.isBalanced(service) || !isMeant(pool, service)) {
+            return Stream.empty();
+        }
+        Set<String> ofAgents = AgentAddresses.of(service);
+        return PortAssignment.addresses(service).stream()
+                .filter(Objects::nonNull)
                 .filter(pool::contains)
-                .collect(Collectors.toSet());
-        services.forEach(service -> named(pool, service).ifPresent(address -> taken.put(address, new HashMap<>())));
+                .filter(address -> !ofAgents.contains(address));
     }
 
     static boolean isOfClass(Service service) {
@@ -61,7 +82,8 @@ final class VirtualAssignment {
                                 .orElse("")))
                 .filter(Objects::nonNull)
                 .flatMap(text -> Stream.of(text.split(",", -1)))
-                .map(String::strip)
+                .flatMap(text -> IpNetwork.address(text.strip()).stream())
+                .map(IpNetwork::addressText)
                 .filter(pool::contains)
                 .findFirst();
     }
@@ -83,15 +105,17 @@ final class VirtualAssignment {
                             ? "no virtual IPs are configured; start the servers with --virtual-ip-pool"
                             : "all addresses of --virtual-ip-pool are in use");
         }
-        Map<NodePort, String> ports = taken.computeIfAbsent(address.get(), each -> new HashMap<>());
-        List<NodePort> wanted = service.getSpec().getPorts().stream()
-                .map(port -> NodePort.of(port.getProtocol(), port.getPort()))
-                .toList();
-        Optional<NodePort> busy = wanted.stream().filter(ports::containsKey).findFirst();
-        if (busy.isPresent()) {
-            return rejection("%s uses port %s of %s".formatted(ports.get(busy.get()), busy.get(), address.get()));
+        if (address.equals(offer.virtualAddress())
+                && NodePort.allOf(service).stream()
+                        .anyMatch(port -> offer.portsOfNodes().contains(port.number()))) {
+            return rejection("the control plane uses a port of the Service on " + address.get());
         }
-        wanted.forEach(port -> ports.put(port, HostPorts.holder(service)));
+        taken.add(address.get());
+        Optional<HostPorts.Taken> busy = holders.assign(PortHolders.virtual(address.get()), service);
+        if (busy.isPresent()) {
+            return rejection("%s uses port %s of %s"
+                    .formatted(busy.get().holder(), busy.get().port(), address.get()));
+        }
         return new Outcome(List.of(address.get()), Optional.empty());
     }
 
@@ -99,11 +123,11 @@ final class VirtualAssignment {
         return new Outcome(List.of(), Optional.of("no load balancer: " + why));
     }
 
-    private Optional<String> present(Service service) {
-        return PortAssignment.addresses(service).stream()
-                .filter(Objects::nonNull)
-                .filter(pool::contains)
-                .filter(this::isFree)
+    /** Returns the virtual IP that the Service has and can keep. */
+    Optional<String> present(Service service) {
+        return inStatus(pool, service)
+                .filter(address -> !ofNodes.contains(address)
+                        && named(pool, service).orElse(address).equals(address))
                 .findFirst();
     }
 
@@ -112,6 +136,6 @@ final class VirtualAssignment {
     }
 
     private boolean isFree(String address) {
-        return !taken.containsKey(address) && !ofNodes.contains(address);
+        return !taken.contains(address) && !ofNodes.contains(address);
     }
 }

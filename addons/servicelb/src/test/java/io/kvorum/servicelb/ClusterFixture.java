@@ -111,4 +111,23 @@ final class ClusterFixture {
                 .endEndpoint()
                 .build();
     }
+
+    static Node server(String name, String address) {
+        return node(name, address)
+                .edit()
+                .editMetadata()
+                .addToLabels("node-role.kubernetes.io/control-plane", "true")
+                .endMetadata()
+                .build();
+    }
+
+    static Service withExternalIp(String name, String address, int port) {
+        return service(name, port)
+                .edit()
+                .editSpec()
+                .withType("ClusterIP")
+                .withExternalIPs(address)
+                .endSpec()
+                .build();
+    }
 }

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class NodeAddressesTest {
     private static final InetAddress FREE = InetAddress.ofLiteral("10.0.0.100");
-    private static final InetAddress OF_AGENT = InetAddress.ofLiteral("10.0.0.5");
-    private static final InetAddress OF_AGENT_TOO = InetAddress.ofLiteral("fd00::5");
+    private static final InetAddress OF_SERVER = InetAddress.ofLiteral("10.0.0.5");
+    private static final InetAddress OF_SERVER_TOO = InetAddress.ofLiteral("fd00::5");
 
     @Test
-    void noServerClaimsTheAddressOfANode() throws InterruptedException {
+    void onlyTheAddressOfAServerIsNotClaimed() throws InterruptedException {
         var server = new MemoryApi(InstantSource.system());
         try (KubernetesClient client = Clients.inProcess(server, List.of());
                 var informers = new Informers(client)) {
@@ -34,18 +34,20 @@ class NodeAddressesTest {
 
             assertThat(informers.start(Duration.ofSeconds(20))).isTrue();
             eventually(() -> assertThat(isTold).as("told that no node has them").isTrue());
-            List<InetAddress> all = List.of(FREE, OF_AGENT, OF_AGENT_TOO);
+            List<InetAddress> all = List.of(FREE, OF_SERVER, OF_SERVER_TOO);
             assertThat(nodes.without(all)).isEqualTo(all);
 
+            new ObjectApi(client).create(ClusterFixture.node("agent", "10.0.0.100"));
             new ObjectApi(client)
                     .create(new NodeBuilder()
                             .withNewMetadata()
-                            .withName("agent")
+                            .withName("server")
+                            .addToLabels("node-role.kubernetes.io/control-plane", "true")
                             .endMetadata()
                             .withNewStatus()
                             .addNewAddress("10.0.0.5", "InternalIP")
                             .addNewAddress("fd00::5", "InternalIP")
-                            .addNewAddress("agent", "Hostname")
+                            .addNewAddress("server", "Hostname")
                             .endStatus()
                             .build());
             eventually(() -> assertThat(nodes.without(all)).containsExactly(FREE));

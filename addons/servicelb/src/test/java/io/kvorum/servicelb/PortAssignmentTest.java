@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
@@ -13,6 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PortAssignmentTest {
     private static final Node TILL = ClusterFixture.node("till", "10.0.0.9");
@@ -278,5 +282,46 @@ class PortAssignmentTest {
 
         assertThat(served(on(List.of(TILL, STORE), ClusterFixture.endpoints("web", "store")), local))
                 .containsEntry("web", "10.0.0.10");
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"", "web.example", "10.0.0.1/healthz", "10.0.0.256", "127.0.0.1", "0.0.0.0"})
+    void anUnusableNodeAddressIsNotPublished(String address) {
+        assertThat(served(on(List.of(TILL, ClusterFixture.node("agent", address))), ClusterFixture.service("web", 80)))
+                .containsEntry("web", "10.0.0.9");
+    }
+
+    @Test
+    void traefikWithoutAddressesPrecedesOlderServicesAndExternalIps() {
+        Service traefik = ClusterFixture.service("traefik", 80);
+        traefik.getMetadata().setNamespace("kube-system");
+        traefik.getMetadata().setCreationTimestamp("2026-02-01T00:00:00Z");
+        PortAssignment assignment = on(List.of(TILL, STORE));
+        HostPorts.ofServices(
+                        List.of(traefik, ClusterFixture.withExternalIp("scales", "10.0.0.9", 80)), List.of(TILL, STORE))
+                .forEach(assignment::take);
+
+        assertThat(served(assignment, ClusterFixture.service("web", 80), traefik))
+                .containsEntry("traefik", "10.0.0.9 10.0.0.10");
+    }
+
+    @Test
+    void aNodeNamedAfterTheVirtualIpDoesNotTakeItsPorts() {
+        PortAssignment assignment = withVirtualAddress();
+        assignment.take(new HostPorts.Taken("10.0.0.100", NodePort.of("TCP", 80), "a process on the node"));
+
+        assertThat(served(assignment, ClusterFixture.service("web", 80)))
+                .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
+    }
+
+    @Test
+    void theLabelOfK3sHidesHostPortsOnlyInKubeSystem() {
+        Pod pod = ClusterFixture.podWithHostPort("svclb-web", "till", 80);
+        pod.getMetadata().setLabels(Map.of("svccontroller.k3s.cattle.io/svcname", "web"));
+        assertThat(HostPorts.of(List.of(pod))).hasSize(1);
+
+        pod.getMetadata().setNamespace("kube-system");
+        assertThat(HostPorts.of(List.of(pod))).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.servicelb;
 import static io.kvorum.client.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.Node;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class ServiceLoadBalancerTest {
@@ -144,5 +147,61 @@ class ServiceLoadBalancerTest {
 
         api.delete(web, ObjectApi.Dependents.BACKGROUND);
         eventually(() -> assertThat(reservedPorts()).isEmpty());
+    }
+
+    private List<String> addresses(Service service) {
+        return PortAssignment.addresses(
+                api.find(Service.class, ObjectKey.of(service)).orElseThrow());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TCP/x", "TCP/", "TCP/99999999999", "TCP/80"})
+    void listeningPortsAffectOnlyTheirNode(String ports) {
+        Node agent = ClusterFixture.node("agent", "10.0.0.10");
+        agent.getMetadata().getAnnotations().put("kvorum.io/listening-ports", ports);
+        api.create(agent);
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
+        api.create(ClusterFixture.service("web", 80));
+
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+    }
+
+    @Test
+    void aServiceKeepsItsPortWhenAnOlderServiceIsChangedToIt() {
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
+        Service older = api.create(ClusterFixture.service("older", 81));
+        api.create(ClusterFixture.service("web", 80));
+        eventually(() -> assertThat(addresses(older)).isNotEmpty().isEqualTo(addresses()));
+
+        api.mergePatch(Service.class, ObjectKey.of(older), "{\"spec\":{\"ports\":[{\"port\":80}]}}");
+
+        eventually(() -> assertThat(addresses(older)).isEmpty());
+        assertThat(addresses()).containsExactly("10.0.0.9");
+    }
+
+    @Test
+    void aServiceKeepsItsPortAgainstALaterExternalIp() {
+        api.create(ClusterFixture.node("till", "10.0.0.9"));
+        api.create(ClusterFixture.service("web", 80));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+
+        api.create(ClusterFixture.withExternalIp("late", "10.0.0.9", 80));
+        eventually(() -> assertThat(informers.of(Service.class).all()).hasSize(2));
+        api.create(ClusterFixture.node("store", "10.0.0.10"));
+
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
+    }
+
+    @Test
+    void theStatusNamesTheAddressesThatOnlyAgentsReport() {
+        api.create(ClusterFixture.server("till", "10.0.0.9"));
+        api.create(ClusterFixture.node("copy", "10.0.0.9"));
+        api.create(ClusterFixture.node("store", "192.0.2.7"));
+        api.create(ClusterFixture.service("web", 80));
+
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "192.0.2.7"));
+        assertThat(api.find(Service.class, WEB).orElseThrow().getStatus().getConditions())
+                .extracting(Condition::getMessage)
+                .containsExactly("192.0.2.7");
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.servicelb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class VirtualAssignmentTest {
     private static Map<String, String> served(AddressPool pool, Service... services) {
         var assignment = new PortAssignment(
-                List.of(ClusterFixture.node("till", "10.0.0.9")),
+                List.of(ClusterFixture.server("till", "10.0.0.9")),
                 List.of(),
                 List.of(services),
                 ClusterFixture.offer(pool));
@@ -154,5 +155,30 @@ class VirtualAssignmentTest {
         for (String wrong : List.of("10.0.2.2-10.0.2.1", "fd00::/64", "shop", "10.0.0.1-", "")) {
             assertThatThrownBy(() -> AddressPool.of(List.of(wrong))).isInstanceOf(IllegalArgumentException.class);
         }
+    }
+
+    @Test
+    void anAgentsAddressIsNotNewlyAssignedButNeverReleased() {
+        Service holding = having(naming(ClusterFixture.service("holding", 80), "10.0.0.200"), "10.0.0.200");
+        Service late = naming(ClusterFixture.service("late", 80), "10.0.0.201");
+        List<Service> all = List.of(holding, late);
+        List<Node> agents = List.of(ClusterFixture.node("a", "10.0.0.200"), ClusterFixture.node("b", "10.0.0.201"));
+
+        var outcomes = new PortAssignment(agents, List.of(), all, ClusterFixture.OFFER).serve(all);
+
+        assertThat(outcomes.values())
+                .extracting(PortAssignment.Outcome::addresses)
+                .containsExactly(List.of("10.0.0.200"), List.of());
+    }
+
+    @Test
+    void aServiceKeepsItsAddressWhenOthersRequestIt() {
+        assertThat(served(
+                        ClusterFixture.POOL,
+                        having(ofClass(ClusterFixture.service("any", 80)), "10.0.0.9"),
+                        having(naming(ClusterFixture.service("named", 80), "10.0.0.200"), "10.0.0.9"),
+                        having(ofClass(ClusterFixture.service("web", 80)), "10.0.0.200")))
+                .containsEntry("web", "10.0.0.200")
+                .containsEntry("any", "10.0.0.201");
     }
 }
