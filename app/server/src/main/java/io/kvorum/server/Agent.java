@@ -20,6 +20,7 @@ import io.kvorum.membership.node.ServerCaDiscovery;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.proxy.ServiceRuleRepair;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -27,6 +28,7 @@ import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.node.AgentKubeconfigs;
+import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.node.NodeShutdown;
 import io.kvorum.server.node.RegistryMirrorStartup;
@@ -112,6 +114,7 @@ public final class Agent implements AutoCloseable {
                 .orElse(PodNetwork.BUILT_IN);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));
+        ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
         ServerToken token = token();
         List<X509Certificate> authorities = new ServerCaDiscovery(node, token, asked).find();
         logProgress("retrieved the cluster CA");
@@ -223,7 +226,7 @@ public final class Agent implements AutoCloseable {
                                 settings.clusterCidr(),
                                 settings.serviceCidr(),
                                 settings.flannelBackend())
-                        .with(settings.enforcesPolicies(), settings.leadsServices()),
+                        .with(settings.enforcesPolicies(), settings.leadsServices(), ControlPlaneAddresses.of(config)),
                 settings.hasCloudController(),
                 FailoverProfile.of(settings.isEdgeFailOver()),
                 KubeletStartup.listener(

@@ -38,6 +38,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.dns.DnsService;
+import io.kvorum.network.proxy.ServiceRuleRepair;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -48,6 +49,7 @@ import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.ServerContext;
 import io.kvorum.server.host.C2CompilerPriority;
 import io.kvorum.server.host.ServerPorts;
+import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.node.NodeShutdown;
 import io.kvorum.server.node.RegistryMirrorStartup;
@@ -172,6 +174,9 @@ public final class Server implements AutoCloseable {
                 !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
         if (temporaryListener == null) {
             ServerPorts.rejectTaken(config.listener());
+        }
+        if (config.runsAgent()) {
+            ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
         }
         datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
         ServerStore store = datastore == null

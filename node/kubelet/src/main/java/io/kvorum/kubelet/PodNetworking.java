@@ -11,6 +11,7 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.meter.ProxyMeters;
 import io.kvorum.kubelet.server.metrics.ComponentMetrics;
 import io.kvorum.kubelet.server.metrics.ProxyMetricsListener;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.network.BridgeNetwork;
 import io.kvorum.network.PodForwarding;
@@ -69,7 +70,15 @@ final class PodNetworking implements AutoCloseable {
         this.policies = config.network().enforcesPolicies()
                 ? Optional.of(parts.started(
                         "network policies",
-                        new NetworkPolicies(informers, proxyClient, context.nodeName(), context.events())))
+                        new NetworkPolicies(
+                                informers,
+                                proxyClient,
+                                context.nodeName(),
+                                config.network()
+                                        .overlay()
+                                        .map(_ ->
+                                                IpNetwork.parse(config.network().clusterCidr())),
+                                context.events())))
                 : Optional.empty();
         PodForwarding forwarding = parts.started(
                 "pod forwarding",
@@ -82,8 +91,8 @@ final class PodNetworking implements AutoCloseable {
         ClusterDns dns = parts.started(
                 "cluster DNS",
                 new ClusterDns(informers, proxyClient, dnsConfig(), context.clock(), new SecureRandom()));
-        Optional<NodeOverlay> overlay =
-                overlayConfig().map(each -> parts.started("overlay", new NodeOverlay(informers, api, each)));
+        Optional<NodeOverlay> overlay = overlayConfig()
+                .map(each -> parts.started("overlay", new NodeOverlay(informers, api, each, forwarding)));
         this.startup = new StartupSequence("pod-network-startup")
                 .then(this::removeDisabledPolicies)
                 .then(forwarding::start)
@@ -221,6 +230,8 @@ final class PodNetworking implements AutoCloseable {
                 config.identity().address(),
                 config.identity().externalAddresses(),
                 config.network().clusterCidr(),
+                config.network().serviceCidr(),
+                config.network().controlPlane(),
                 Optional.of(new ProxyConfig.ClusterDns(
                         config.network().clusterDnsAddress(), dns.getHostString(), dns.getPort())),
                 config.network().leadsServices());

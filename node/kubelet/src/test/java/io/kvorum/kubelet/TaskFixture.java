@@ -7,6 +7,7 @@ import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.network.proxy.ControlPlaneAccess;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -76,7 +77,8 @@ public final class TaskFixture {
                         "/dev/null",
                         Optional.of(OverlayConfig.Backend.VXLAN),
                         true,
-                        true),
+                        true,
+                        ControlPlaneAccess.NONE),
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
                 new KubeletConfig.Listener(

@@ -12,7 +12,9 @@ import java.util.List;
 public final class PodForwarding implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(20);
-    private static final String TABLE = "kvorum-pods";
+
+    /** Also has the overlay's rules. Releases without them replace this table at startup, so a rollback removes them. */
+    public static final String TABLE = "kvorum-pods";
 
     /** The component that masquerades traffic that leaves the cluster. */
     public enum Masquerading {
@@ -27,6 +29,8 @@ public final class PodForwarding implements AutoCloseable {
     private final HostFirewall firewall;
     private final BackgroundTask task;
     private boolean isMasqueradingSet;
+    private volatile String overlayRules = "";
+    private String loadedOverlayRules = "";
 
     /** @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16} */
     public PodForwarding(String clusterCidr, Masquerading masquerading) {
@@ -52,11 +56,27 @@ public final class PodForwarding implements AutoCloseable {
         task.start();
     }
 
+    /**
+     * Loads the overlay's rules in the background. Those of an earlier process stay until the first call. Any thread may call it.
+     *
+     * @param script replaces the overlay's chains in {@link #TABLE}
+     */
+    public void setOverlayRules(String script) {
+        if (!script.equals(overlayRules)) {
+            overlayRules = script;
+            task.wake();
+        }
+    }
+
     private void ensure() {
         settings.ensure();
         try {
             masquerade();
-            firewall.ensure();
+            try {
+                firewall.ensure();
+            } finally {
+                loadOverlayRules();
+            }
         } catch (CommandFailed failure) {
             throw new NetworkUpdateFailed(
                     "failed to set the forwarding rules for pods (configure the firewall to accept traffic forwarded from and to %s)"
@@ -70,6 +90,15 @@ public final class PodForwarding implements AutoCloseable {
             String rules = masquerading == Masquerading.HERE ? masqueradeRules(clusterCidr) : noRules();
             new Command(List.of("nft", "-f", "-"), rules, NFT_DEADLINE).runOrThrow();
             isMasqueradingSet = true;
+            loadedOverlayRules = "";
+        }
+    }
+
+    private void loadOverlayRules() {
+        String wanted = overlayRules;
+        if (!wanted.equals(loadedOverlayRules)) {
+            new Command(List.of("nft", "-f", "-"), wanted, NFT_DEADLINE).runOrThrow();
+            loadedOverlayRules = wanted;
         }
     }
 
@@ -79,15 +108,13 @@ public final class PodForwarding implements AutoCloseable {
     }
 
     static String masqueradeRules(String clusterCidr) {
-        return noRules() + """
-                table ip %2$s {
-                  chain postrouting {
-                    type nat hook postrouting priority srcnat; policy accept;
-                    ip saddr %1$s ip daddr %1$s return
-                    ip saddr %1$s ip daddr 224.0.0.0/4 return
-                    ip saddr %1$s masquerade fully-random
-                  }
-                }
+        return """
+                add table ip %2$s
+                add chain ip %2$s postrouting { type nat hook postrouting priority srcnat; policy accept; }
+                flush chain ip %2$s postrouting
+                add rule ip %2$s postrouting ip saddr %1$s ip daddr %1$s return
+                add rule ip %2$s postrouting ip saddr %1$s ip daddr 224.0.0.0/4 return
+                add rule ip %2$s postrouting ip saddr %1$s masquerade fully-random
                 """.formatted(clusterCidr, TABLE);
     }
 

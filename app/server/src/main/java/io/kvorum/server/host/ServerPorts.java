@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPorts.class);
     /** The supervisor port that load balancers configured for RKE2 expect. */
-    private static final int SUPERVISOR_PORT = 9345;
+    public static final int SUPERVISOR_PORT = 9345;
 
     private ServerPorts() {}
 

@@ -18,6 +18,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.network.proxy.ControlPlaneAccess;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -131,7 +132,8 @@ public final class KubeletStartup {
                                         config.cluster().flannelBackend())
                                 .with(
                                         config.cluster().enforcesPolicies(),
-                                        config.cluster().leadsServices()),
+                                        config.cluster().leadsServices(),
+                                        ControlPlaneAddresses.of(config)),
                         config.cluster().hasCloudController(),
                         config.failOver(),
                         listener(config.node(), keys.serving(), Trust.in(certificates.clientAuthorities())),
@@ -223,7 +225,8 @@ public final class KubeletStartup {
                 nameServers.clusterDns().toString(),
                 overlay(flannelBackend),
                 true,
-                true);
+                true,
+                ControlPlaneAccess.NONE);
     }
 
     private static Optional<OverlayConfig.Backend> overlay(String flannelBackend) {

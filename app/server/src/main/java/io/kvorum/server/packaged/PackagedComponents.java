@@ -8,12 +8,14 @@ import io.kvorum.ingress.TraefikController;
 import io.kvorum.localpath.LocalStorage;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.servicelb.LoadBalancerSettings;
 import io.kvorum.servicelb.PortReservations;
 import io.kvorum.servicelb.ServiceLoadBalancer;
 import java.nio.file.Files;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -65,11 +67,13 @@ public final class PackagedComponents {
 
     private LoadBalancerSettings offer() {
         return new LoadBalancerSettings(
-                Set.of(
+                Set.copyOf(List.of(
                         config.listener().port(),
+                        config.listener().localPort(),
+                        ServerPorts.SUPERVISOR_PORT,
                         KubeletStartup.KUBELET_PORT,
                         EtcdApiStartup.CLIENT_PORT,
-                        ControlPlaneSettings.PEER_PORT),
+                        ControlPlaneSettings.PEER_PORT)),
                 config.listener().servicePool(),
                 Optional.ofNullable(config.listener().virtualAddress()).filter(address -> !address.contains(":")));
     }

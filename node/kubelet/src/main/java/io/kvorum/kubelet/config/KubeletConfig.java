@@ -3,6 +3,7 @@ package io.kvorum.kubelet.config;
 import io.kvorum.kubelet.image.ImageGcPolicy;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.network.proxy.ControlPlaneAccess;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +79,8 @@ public record KubeletConfig(
             String dnsResolvConf,
             Optional<OverlayConfig.Backend> overlay,
             boolean enforcesPolicies,
-            boolean leadsServices) {
+            boolean leadsServices,
+            ControlPlaneAccess controlPlane) {
         /**
          * Returns the name server address for pods. Without the built-in service proxy, it is the node's local DNS address, because a
          * replacement proxy finds no pods behind the DNS Service.
@@ -87,7 +89,7 @@ public record KubeletConfig(
             return leadsServices ? clusterDnsAddress : DnsConfig.LOCAL_ADDRESS;
         }
 
-        public Network with(boolean policies, boolean services) {
+        public Network with(boolean policies, boolean services, ControlPlaneAccess access) {
             return new Network(
                     clusterDnsAddress,
                     clusterDomain,
@@ -97,7 +99,8 @@ public record KubeletConfig(
                     dnsResolvConf,
                     overlay,
                     policies,
-                    services);
+                    services,
+                    access);
         }
     }
 

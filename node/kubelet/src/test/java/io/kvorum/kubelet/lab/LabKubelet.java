@@ -15,6 +15,7 @@ import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.network.proxy.ControlPlaneAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,8 @@ public final class LabKubelet {
                         "/etc/resolv.conf",
                         Optional.of(OverlayConfig.Backend.VXLAN),
                         true,
-                        true),
+                        true,
+                        ControlPlaneAccess.NONE),
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
                 new KubeletConfig.Listener(address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)),

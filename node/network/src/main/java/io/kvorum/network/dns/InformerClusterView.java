@@ -2,13 +2,13 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.NodeClaims;
 import java.util.List;
 import java.util.Optional;
 
@@ -79,14 +79,6 @@ final class InformerClusterView implements ClusterView {
 
     @Override
     public List<String> nodeAddresses(String name) {
-        return nodes
-                .find(ObjectKey.ofCluster(name))
-                .flatMap(node -> Optional.ofNullable(node.getStatus()))
-                .flatMap(status -> Optional.ofNullable(status.getAddresses()))
-                .orElse(List.of())
-                .stream()
-                .filter(address -> "InternalIP".equals(address.getType()))
-                .map(NodeAddress::getAddress)
-                .toList();
+        return NodeClaims.addresses(nodes.find(ObjectKey.ofCluster(name)).orElse(null), "InternalIP");
     }
 }

@@ -6,14 +6,14 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.ExcludedObjects;
 import io.kvorum.network.PendingChanges;
+import io.kvorum.network.PodForwarding;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -44,7 +44,8 @@ public final class NodeOverlay implements AutoCloseable {
     private final Supplier<List<Node>> nodes;
     private final Consumer<String> annotate;
     private final PendingChanges changes = new PendingChanges();
-    private final ExcludedObjects excludedNodes = new ExcludedObjects("Node");
+    private final Consumer<String> loadRules;
+    private final PeerSelection selection;
 
     private OverlayLinks links;
     /** The peers of the last successful update. Unlike the state of {@code links}, they survive a renewal. */
@@ -56,24 +57,31 @@ public final class NodeOverlay implements AutoCloseable {
      * @param informers must be allowed to read all Nodes
      * @param api must be allowed to update this Node
      */
-    public NodeOverlay(Informers informers, ObjectApi api, OverlayConfig config) {
-        this(config, nodeInformer(informers), api);
+    public NodeOverlay(Informers informers, ObjectApi api, OverlayConfig config, PodForwarding forwarding) {
+        this(config, nodeInformer(informers), api, forwarding);
     }
 
-    private NodeOverlay(OverlayConfig config, Informer<Node> informer, ObjectApi api) {
-        this(config, informer::all, patch -> api.mergePatch(Node.class, ObjectKey.ofCluster(config.nodeName()), patch));
+    private NodeOverlay(OverlayConfig config, Informer<Node> informer, ObjectApi api, PodForwarding forwarding) {
+        this(
+                config,
+                informer::all,
+                patch -> api.mergePatch(Node.class, ObjectKey.ofCluster(config.nodeName()), patch),
+                forwarding::setOverlayRules);
         informer.onChange((before, after) -> {
-            if (isOwn(after) || !peer(before).equals(peer(after))) {
+            if (isOwn(after) || !inputs(before).equals(inputs(after))) {
                 look();
             }
         });
     }
 
     /** @param annotate applies a merge patch to this Node */
-    NodeOverlay(OverlayConfig config, Supplier<List<Node>> nodes, Consumer<String> annotate) {
+    NodeOverlay(
+            OverlayConfig config, Supplier<List<Node>> nodes, Consumer<String> annotate, Consumer<String> loadRules) {
         this.config = config;
         this.nodes = nodes;
         this.annotate = annotate;
+        this.loadRules = loadRules;
+        this.selection = new PeerSelection(config);
         this.links = new OverlayLinks(config);
         this.task = BackgroundTask.named("node-overlay")
                 .continuously()
@@ -91,8 +99,15 @@ public final class NodeOverlay implements AutoCloseable {
         return node != null && node.getMetadata().getName().equals(config.nodeName());
     }
 
-    private Optional<Peer> peer(@Nullable Node node) {
-        return node == null || isOwn(node) ? Optional.empty() : Peer.of(node, config.backend());
+    /** Returns the values of a Node that the routes and rules depend on. */
+    private List<Object> inputs(@Nullable Node node) {
+        return node == null
+                ? List.of()
+                : List.of(
+                        Peer.of(node, config.backend()),
+                        NodeClaims.podCidr(node),
+                        NodeClaims.isServer(node),
+                        VxlanFilter.sources(node));
     }
 
     public void start() {
@@ -124,8 +139,11 @@ public final class NodeOverlay implements AutoCloseable {
         if (own.getSpec() == null || own.getSpec().getPodCIDR() == null) {
             return; // Its pod CIDR will arrive with a Node update.
         }
+        if (config.backend() == OverlayConfig.Backend.VXLAN) {
+            loadRules.accept(VxlanFilter.script(config.nodeAddress(), all));
+        }
         announce(own, links.ensureDevice(own.getSpec().getPodCIDR()));
-        SortedMap<String, Peer> peers = peers(all);
+        SortedMap<String, Peer> peers = selection.select(all);
         links.connect(peers);
         if (!peers.equals(routedPeers)) {
             routedPeers = peers;
@@ -139,12 +157,6 @@ public final class NodeOverlay implements AutoCloseable {
         if (known == null || !known.entrySet().containsAll(wanted.entrySet())) {
             annotate.accept(FlannelAnnotations.patch(wanted));
         }
-    }
-
-    private SortedMap<String, Peer> peers(List<Node> all) {
-        SortedMap<String, Peer> peers = new TreeMap<>();
-        excludedNodes.filter(all, node -> peer(node).ifPresent(peer -> peers.put(peer.podCidr(), peer)));
-        return peers;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class OverlayLinks {
     private static final Logger LOG = LoggerFactory.getLogger(OverlayLinks.class);
     private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final Pattern INVALID_GATEWAY = Pattern.compile("unreachable|No route to host|Invalid argument");
 
     private final OverlayConfig config;
     private SortedMap<String, Peer> connected = Collections.emptySortedMap();
@@ -56,20 +58,31 @@ final class OverlayLinks {
         connected = new TreeMap<>(peers);
     }
 
-    /** With -force, the batch continues after a failed line. Deleting a missing entry is not a failure. */
-    private static void run(List<String> words, String batch) {
+    /**
+     * With -force, the batch continues after a failed line. Deleting a missing entry is not a failure, and neither is a gateway that is not
+     * on this node's link, because another node chooses it.
+     */
+    private void run(List<String> words, String batch) {
         if (batch.isEmpty()) {
             return;
         }
         Command.Outcome outcome = new Command(words, batch, DEADLINE).run();
-        boolean failed = outcome.errors()
+        List<String> errors = outcome.errors()
                 .lines()
-                .anyMatch(line -> line.startsWith("RTNETLINK answers")
+                .filter(line -> line.startsWith("RTNETLINK answers")
                         && !line.contains("No such process")
-                        && !line.contains("No such file"));
-        if (failed) {
+                        && !line.contains("No such file"))
+                .toList();
+        if (errors.isEmpty()) {
+            return;
+        }
+        if (config.backend() == OverlayConfig.Backend.VXLAN
+                || !errors.stream().allMatch(INVALID_GATEWAY.asPredicate())) {
             throw new RoutesRejected(outcome.errors().strip());
         }
+        LOG.atWarn()
+                .addKeyValue("reason", errors.getFirst())
+                .log("failed to add the route to a node; host-gw requires all nodes on one link");
     }
 
     /** Removes the entries that an earlier process set for nodes that no longer exist. */

@@ -3,6 +3,7 @@ package io.kvorum.network.overlay;
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.network.RuleValues;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -43,6 +44,8 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
             return Optional.of(new Peer(name, podCidr, address, ""));
         }
         Matcher hardware = HARDWARE_ADDRESS.matcher(annotations.getOrDefault(FlannelAnnotations.BACKEND_DATA, ""));
-        return hardware.find() ? Optional.of(new Peer(name, podCidr, address, hardware.group(1))) : Optional.empty();
+        return hardware.find()
+                ? Optional.of(new Peer(name, podCidr, address, hardware.group(1).toLowerCase(Locale.ROOT)))
+                : Optional.empty();
     }
 }

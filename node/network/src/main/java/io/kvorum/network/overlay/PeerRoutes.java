@@ -3,6 +3,7 @@ package io.kvorum.network.overlay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,12 +20,17 @@ record PeerRoutes(List<String> routes, List<String> forwarding) {
         String device = " dev " + VxlanDevice.NAME;
         List<String> routes = new ArrayList<>();
         List<String> forwarding = new ArrayList<>();
+        Set<String> kept = after.values().stream()
+                .map(peer -> peer.hardwareAddress() + peer.address())
+                .collect(Collectors.toSet());
         for (Peer gone : missing(before, after).values()) {
             if (!after.containsKey(gone.podCidr())) {
                 routes.add("route del " + gone.podCidr() + " via " + gone.gateway() + device);
                 routes.add("neigh del " + gone.gateway() + device);
             }
-            forwarding.add("fdb del " + gone.hardwareAddress() + device + " dst " + gone.address() + " self");
+            if (!kept.contains(gone.hardwareAddress() + gone.address())) {
+                forwarding.add("fdb del " + gone.hardwareAddress() + device + " dst " + gone.address() + " self");
+            }
         }
         for (Peer fresh : missing(after, before).values()) {
             routes.add("neigh replace " + fresh.gateway() + " lladdr " + fresh.hardwareAddress() + device

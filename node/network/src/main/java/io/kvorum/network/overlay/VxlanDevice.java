@@ -9,7 +9,7 @@ import java.util.List;
 final class VxlanDevice {
     static final String NAME = "flannel.1";
     static final int NETWORK = 1;
-    private static final int PORT = 8472;
+    static final int PORT = 8472;
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private VxlanDevice() {}

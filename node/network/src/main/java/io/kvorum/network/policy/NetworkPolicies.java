@@ -1,6 +1,7 @@
 package io.kvorum.network.policy;
 
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -10,6 +11,9 @@ import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.LabelSelectors;
+import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.client.objects.PodCidrOwners;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.BudgetWarnings;
 import io.kvorum.network.Command;
@@ -73,6 +77,8 @@ public final class NetworkPolicies implements AutoCloseable {
     private record Peers(Informers informers, Informer<Pod> pods, Informer<Namespace> namespaces) {}
 
     private final Informer<NetworkPolicy> policies;
+    private final Informer<Node> nodes;
+    private final Optional<IpNetwork> clusterCidr;
     private final KubernetesClient client;
     private final String nodeName;
     private final BudgetWarnings warnings;
@@ -87,7 +93,13 @@ public final class NetworkPolicies implements AutoCloseable {
     private long gatherMillis = SHORTEST_GATHER_MILLIS;
     private final BackgroundTask task;
 
-    public NetworkPolicies(Informers informers, KubernetesClient client, String nodeName, EventRecorder events) {
+    /** @param clusterCidr empty with another CNI plugin, which may ignore the nodes' pod CIDRs */
+    public NetworkPolicies(
+            Informers informers,
+            KubernetesClient client,
+            String nodeName,
+            Optional<IpNetwork> clusterCidr,
+            EventRecorder events) {
         this.warnings = new BudgetWarnings(
                 events,
                 ("pods that this policy selects are isolated: their policies need more than %d pairs of port and peer for"
@@ -98,6 +110,8 @@ public final class NetworkPolicies implements AutoCloseable {
                 changes.signal();
             }
         });
+        this.nodes = informers.of(Node.class).onChange(whereDiffers(NodeClaims::podCidr));
+        this.clusterCidr = clusterCidr;
         this.client = client;
         this.nodeName = nodeName;
         this.task = BackgroundTask.named("network-policies")
@@ -211,6 +225,10 @@ public final class NetworkPolicies implements AutoCloseable {
             throw new NetworkUpdateFailed("failed to list pods and namespaces for network policies");
         }
         List<PolicyPod> pods = new ArrayList<>(StartingPods.merge(known.pods().all(), waiting));
+        clusterCidr
+                .map(cidr -> new PodCidrOwners(nodes.all(), cidr))
+                .ifPresent(owners ->
+                        pods.removeIf(pod -> !pod.node().equals(nodeName) && pod.hasAddressOfAnotherNode(owners)));
         pods.add(CLUSTER_DNS);
         Map<String, Map<String, String>> namespaces = known.namespaces().all().stream()
                 .collect(Collectors.toMap(each -> each.getMetadata().getName(), NetworkPolicies::labels));

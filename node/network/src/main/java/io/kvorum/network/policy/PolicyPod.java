@@ -3,7 +3,9 @@ package io.kvorum.network.policy;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.objects.PodCidrOwners;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,6 +55,14 @@ record PolicyPod(
                 address,
                 ports(pod),
                 Optional.ofNullable(pod.getSpec().getNodeName()).orElse("")));
+    }
+
+    /** Returns true if the pod's node reports an address that would give another node's pod the permissions of this pod. */
+    boolean hasAddressOfAnotherNode(PodCidrOwners owners) {
+        return IpNetwork.address(address)
+                .flatMap(owners::of)
+                .filter(owner -> !owner.equals(node))
+                .isPresent();
     }
 
     private static Optional<String> address(Pod pod) {

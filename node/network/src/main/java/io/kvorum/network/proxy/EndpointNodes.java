@@ -1,18 +1,16 @@
 package io.kvorum.network.proxy;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.kvorum.model.IpNetwork;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.network.RuleValues;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +32,9 @@ final class EndpointNodes {
             kubelet(node).ifPresent(kubelet -> {
                 String name = node.getMetadata().getName();
                 kubelets.put(name, kubelet);
-                nodesByAddress.put(kubelet.getAddress().getHostAddress(), name);
+                if (NodeClaims.isServer(node)) {
+                    nodesByAddress.put(kubelet.getAddress().getHostAddress(), name);
+                }
             });
         }
     }
@@ -47,14 +47,9 @@ final class EndpointNodes {
                 .map(kubelet -> kubelet.getPort())
                 .filter(RuleValues::isPort)
                 .orElse(USUAL_KUBELET_PORT);
-        return status.stream()
-                .flatMap(known -> known.getAddresses().stream())
-                .filter(address -> "InternalIP".equals(address.getType()))
-                .map(NodeAddress::getAddress)
-                .filter(Objects::nonNull)
-                .flatMap(address -> IpNetwork.address(address).stream())
+        return NodeClaims.addresses(node, "InternalIP").stream()
                 .findFirst()
-                .map(address -> new InetSocketAddress(InetAddress.ofLiteral(address.addressText()), port));
+                .map(address -> new InetSocketAddress(InetAddress.ofLiteral(address), port));
     }
 
     /** The name and the address by which endpoints may refer to a node. Empty until it has an address. */
@@ -81,7 +76,7 @@ final class EndpointNodes {
                 .toList();
     }
 
-    /** API server endpoints have no node name, so they are matched by address. */
+    /** API server endpoints have no node name, so they are matched by address. An agent could report any address. */
     Optional<String> of(Endpoint endpoint) {
         return Optional.ofNullable(endpoint.getNodeName())
                 .or(() -> endpoint.getAddresses().stream()

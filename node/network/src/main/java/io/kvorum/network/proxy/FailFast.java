@@ -52,6 +52,11 @@ record FailFast(List<String> callers, List<String> unreachable) {
             (hasAlternative ? unreachable : needed)
                     .addAll(addresses(ofService.stream().filter(answers.negate())));
         }
+        // An unreachable node may have reported the address of another node's pod.
+        needed.addAll(addresses(endpoints.values().stream()
+                .flatMap(List::stream)
+                .filter(endpoint -> endpoint.getNodeName() != null)
+                .filter(answers)));
         unreachable.removeAll(needed);
         Stream<Endpoint> callers = services.stream()
                 .filter(FailFast::isRequestedBy)

@@ -16,6 +16,7 @@ import java.util.TreeMap;
  *   prerouting, output -> services -> map addresses (address . protocol . port) -> chains that choose a backend
  *                                  -> map node-ports (protocol . port), node's own addresses
  *                                  -> balancers -> map balancer-ports (protocol . port), node's own addresses
+ *                                  -> map external-addresses (address . protocol . port)
  *   postrouting: marked packets are masqueraded
  *   loopback: packets from other hosts with loopback addresses are dropped
  *   forward, input, output: maps of the ports without a backend, which are rejected or dropped
@@ -26,15 +27,26 @@ final class NftScript {
     private static final String ADDRESS_KEY = "ipv4_addr . inet_proto . inet_service";
     private static final String PORT_KEY = "inet_proto . inet_service";
     private static final SortedMap<String, String> KEYS = new TreeMap<>(Map.of(
-            NftTableBuilder.ADDRESSES, ADDRESS_KEY,
-            NftTableBuilder.NODE_PORTS, PORT_KEY,
-            NftTableBuilder.BALANCER_PORTS, PORT_KEY,
-            NftTableBuilder.REJECTIONS, ADDRESS_KEY,
-            NftTableBuilder.NODE_PORT_REJECTIONS, PORT_KEY));
+            NftTableBuilder.ADDRESSES,
+            ADDRESS_KEY,
+            NftTableBuilder.EXTERNAL_ADDRESSES,
+            ADDRESS_KEY,
+            NftTableBuilder.NODE_PORTS,
+            PORT_KEY,
+            NftTableBuilder.BALANCER_PORTS,
+            PORT_KEY,
+            NftTableBuilder.REJECTIONS,
+            ADDRESS_KEY,
+            NftTableBuilder.NODE_PORT_REJECTIONS,
+            PORT_KEY));
 
     private static final SortedMap<String, List<String>> HOOKS = Collections.unmodifiableSortedMap(hooks());
 
     private NftScript() {}
+
+    static List<String> maps() {
+        return List.copyOf(KEYS.keySet());
+    }
 
     /** A script that replaces any existing table. */
     static String whole(NftTable table) {
@@ -68,7 +80,9 @@ final class NftScript {
                 List.of(
                         "ip daddr . meta l4proto . th dport vmap @addresses",
                         "fib daddr type local meta l4proto . th dport vmap @node-ports",
-                        "fib daddr type local jump balancers"));
+                        "fib daddr type local jump balancers",
+                        // Last, because an external IP can be an address of this host that its Node does not list.
+                        "ip daddr . meta l4proto . th dport vmap @external-addresses"));
         // Before the hostPort rules, so that a pod bound to the node later does not take a load balancer's port.
         chains.put(
                 "prerouting", List.of("type nat hook prerouting priority dstnat - 1; policy accept;", "jump services"));
@@ -93,6 +107,8 @@ final class NftScript {
                     "refuse-" + hook,
                     List.of(
                             "type filter hook " + hook + " priority filter - 10; policy accept;",
+                            // A Service can name the source port of a connection that this node opened.
+                            "ct direction reply return",
                             "ip daddr . meta l4proto . th dport vmap @refusals",
                             "fib daddr type local meta l4proto . th dport vmap @node-port-refusals"));
         }

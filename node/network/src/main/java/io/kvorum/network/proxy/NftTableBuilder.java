@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
  * rules. Pure; single use.
  *
  * <pre>
- *   addresses:  cluster address -> in-X ; external address -> out-X ; load balancer -> lb-X -> out-X
+ *   addresses:  cluster address -> in-X ; load balancer -> lb-X -> out-X
+ *   external-addresses: external IP -> out-X
  *   balancer-ports: any address of the node -> lb-X -> out-X
  *   node-ports: -> out-X ; out-X of a Local Service: in-cluster clients -> all-X
  *   in-X, all-X, out-X -> ep-X-Y: dnat
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
  */
 final class NftTableBuilder {
     static final String ADDRESSES = "addresses";
+    static final String EXTERNAL_ADDRESSES = "external-addresses";
     static final String NODE_PORTS = "node-ports";
     static final String BALANCER_PORTS = "balancer-ports";
     static final String REJECTIONS = "refusals";
@@ -34,6 +36,7 @@ final class NftTableBuilder {
     private final BalancerScope scope;
     private final SortedMap<String, String> balancerPorts = new TreeMap<>();
     private final SortedMap<String, String> addresses = new TreeMap<>();
+    private final SortedMap<String, String> externalAddresses = new TreeMap<>();
     private final SortedMap<String, String> nodePorts = new TreeMap<>();
     private final SortedMap<String, String> rejections = new TreeMap<>();
     private final SortedMap<String, String> nodePortRejections = new TreeMap<>();
@@ -59,9 +62,11 @@ final class NftTableBuilder {
         // If two Services claim one external address, the first Service gets the address, and the reject rules of the
         // second must not apply to it.
         builder.rejections.keySet().removeAll(builder.addresses.keySet());
+        builder.rejections.keySet().removeAll(builder.externalAddresses.keySet());
         builder.nodePortRejections.keySet().removeAll(builder.nodePorts.keySet());
         SortedMap<String, SortedMap<String, String>> maps = new TreeMap<>();
         maps.put(ADDRESSES, builder.addresses);
+        maps.put(EXTERNAL_ADDRESSES, builder.externalAddresses);
         maps.put(NODE_PORTS, builder.nodePorts);
         maps.put(BALANCER_PORTS, builder.balancerPorts);
         maps.put(REJECTIONS, builder.rejections);
@@ -128,7 +133,8 @@ final class NftTableBuilder {
 
     private void leadOutside(ServicePortRules rule, String id) {
         ServicePortRules.Outside outside = rule.outside();
-        outside.externalAddresses().forEach(each -> addresses.putIfAbsent(rule.listener(each), "goto out-" + id));
+        outside.externalAddresses()
+                .forEach(each -> externalAddresses.putIfAbsent(rule.listener(each), "goto out-" + id));
         outside.nodePort().ifPresent(port -> nodePorts.putIfAbsent(nodePort(rule, port), "goto out-" + id));
         String balanced = "goto out-" + id;
         if (!outside.sourceRanges().isEmpty() && !outside.balancerAddresses().isEmpty()) {

@@ -17,6 +17,8 @@ public record ProxyConfig(
         String nodeAddress,
         List<String> externalAddresses,
         String clusterCidr,
+        String serviceCidr,
+        ControlPlaneAccess controlPlane,
         Optional<ClusterDns> clusterDns,
         boolean leadsServices) {
     public ProxyConfig {

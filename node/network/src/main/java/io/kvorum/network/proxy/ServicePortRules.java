@@ -1,5 +1,6 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.client.ObjectKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,19 @@ record ServicePortRules(
 
     ServicePortRules {
         backends = List.copyOf(backends);
+    }
+
+    /** Returns the namespace and name of the Service. */
+    ObjectKey service() {
+        int slash = name.indexOf('/');
+        return new ObjectKey(name.substring(0, slash), name.substring(slash + 1, name.indexOf(':')));
+    }
+
+    ServicePortRules with(Optional<Integer> nodePort, List<String> externalAddresses, List<String> balancerAddresses) {
+        var changed =
+                new Outside(nodePort, externalAddresses, balancerAddresses, outside.sourceRanges(), outside.local());
+        return new ServicePortRules(
+                name, protocol, clusterAddress, port, changed, backends, internalLocal, affinitySeconds);
     }
 
     /** Returns the backends for clients inside the cluster. */

@@ -8,6 +8,8 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.LoadBalancerPorts;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.BudgetWarnings;
@@ -21,7 +23,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,6 +56,8 @@ public final class ServiceProxy implements AutoCloseable {
 
     private static final int MAX_PAUSE_ENDPOINTS = 40_000;
     private static final String BY_NODE = "proxy-node";
+    private static final String BY_ADDRESS = "proxy-address";
+    private static final int MAX_EVENTS_PER_SYNC = 20;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
@@ -64,7 +70,8 @@ public final class ServiceProxy implements AutoCloseable {
             NftTable table,
             Set<String> silentAddresses,
             SortedMap<String, InetSocketAddress> probedNodes,
-            SortedMap<Integer, HealthCheck> healthChecks) {}
+            SortedMap<Integer, HealthCheck> healthChecks,
+            SortedMap<ObjectKey, String> rejections) {}
 
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
@@ -72,6 +79,9 @@ public final class ServiceProxy implements AutoCloseable {
     private final ProxyConfig config;
     private final HealthChecks healthChecks;
     private final BudgetWarnings warnings;
+    private final EventRecorder events;
+    private final ResolvedEndpoints endpoints;
+    private final Map<ObjectKey, String> reportedRejections = new HashMap<>();
     private final KernelSettings loopback = KernelSettings.loopback();
     private final PendingChanges changes = new PendingChanges();
     private final ServiceExclusions exclusions = new ServiceExclusions();
@@ -89,6 +99,8 @@ public final class ServiceProxy implements AutoCloseable {
     public ServiceProxy(
             Informers informers, ProxyConfig config, EventRecorder events, SyncListener listener, InstantSource clock) {
         this.listener = listener;
+        this.events = events;
+        this.endpoints = new ResolvedEndpoints(config.controlPlane().endpoints(), changes::signal);
         this.triggerTimes = new PendingTriggerTimes(clock.instant());
         this.warnings = new BudgetWarnings(
                 events,
@@ -101,6 +113,7 @@ public final class ServiceProxy implements AutoCloseable {
         });
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
             if (!zone(before).equals(zone(after))
+                    || (!guarded(before).equals(guarded(after)) && (isExposed(before) || isExposed(after)))
                     || (isOwn(after) && !BalancerScope.of(before).equals(BalancerScope.of(after)))
                     || (!EndpointNodes.kubelet(before).equals(EndpointNodes.kubelet(after))
                             && (hasEndpoints(before) || hasEndpoints(after)))) {
@@ -109,6 +122,8 @@ public final class ServiceProxy implements AutoCloseable {
         });
         slices.addIndex(BY_NODE, slice -> orNone(() -> EndpointNodes.references(slice)));
         nodes.addIndex(BY_NODE, node -> orNone(() -> EndpointNodes.references(node)));
+        nodes.addIndex(BY_ADDRESS, NodeClaims::addresses);
+        services.addIndex(BY_ADDRESS, service -> orNone(() -> ServiceTable.outsideAddresses(service)));
         this.config = config;
         this.healthChecks = new HealthChecks(config.nodeAddress());
         this.nodeProber = new NodeProber(changes::signal);
@@ -129,6 +144,21 @@ public final class ServiceProxy implements AutoCloseable {
         }
     }
 
+    /** Returns the values of a Node that decide which listeners and endpoints belong to it. */
+    private static List<Object> guarded(@Nullable Node node) {
+        return node == null
+                ? List.of()
+                : List.of(NodeClaims.addresses(node), LoadBalancerPorts.of(node), NodeClaims.isServer(node));
+    }
+
+    private boolean isExposed(@Nullable Node node) {
+        return isOwn(node)
+                || hasEndpoints(node)
+                || NodeClaims.addresses(node).stream()
+                        .anyMatch(address ->
+                                !services.byIndex(BY_ADDRESS, address).isEmpty());
+    }
+
     private boolean hasEndpoints(@Nullable Node node) {
         return EndpointNodes.references(node).stream()
                 .anyMatch(reference -> !slices.byIndex(BY_NODE, reference).isEmpty());
@@ -147,6 +177,7 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     public void start() {
+        endpoints.start();
         task.start();
     }
 
@@ -211,7 +242,13 @@ public final class ServiceProxy implements AutoCloseable {
                 endpoint -> endpointNodes.of(endpoint).filter(silent::contains).isEmpty();
         ServiceTable table = new ServiceTable(config, zone(own), answers);
         List<Service> overBudget = new ArrayList<>();
-        List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
+        var guard = new ListenerGuard(
+                config,
+                slices.find(ServiceTable.API_SERVERS),
+                endpoints.listeners(),
+                own,
+                address -> nodes.byIndex(BY_ADDRESS, address));
+        List<ServicePortRules> rules = guard.filter(allServices, table.rules(allServices, allSlices, overBudget::add));
         FailFast next =
                 silent.isEmpty() ? FailFast.NONE : failFast.next(config.nodeName(), allServices, allSlices, answers);
         return new Update(
@@ -221,11 +258,13 @@ public final class ServiceProxy implements AutoCloseable {
                 NftTableBuilder.table(rules, config, BalancerScope.of(own), next),
                 silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()),
                 endpointNodes.others(allSlices),
-                table.healthChecks(allServices, rules));
+                guard.filter(table.healthChecks(allServices, rules)),
+                guard.rejections());
     }
 
     private void apply(Update update) {
         warnings.report(update.overBudget());
+        report(update.rejections());
         failFast = update.failFast();
         load(update.table());
         // A large Service can need thousands of commands. Each has its own timeout, so their sum is not a hang.
@@ -235,6 +274,18 @@ public final class ServiceProxy implements AutoCloseable {
         });
         nodeProber.setNodes(update.probedNodes());
         healthChecks.serve(update.healthChecks());
+    }
+
+    private void report(SortedMap<ObjectKey, String> rejections) {
+        reportedRejections.entrySet().retainAll(rejections.entrySet());
+        rejections.entrySet().stream()
+                .filter(rejection -> !reportedRejections.containsKey(rejection.getKey()))
+                .limit(MAX_EVENTS_PER_SYNC)
+                .forEach(rejection -> {
+                    reportedRejections.put(rejection.getKey(), rejection.getValue());
+                    services.find(rejection.getKey())
+                            .ifPresent(service -> events.warning(service, "PortNotProxied", rejection.getValue()));
+                });
     }
 
     private void load(NftTable wanted) {
@@ -267,6 +318,7 @@ public final class ServiceProxy implements AutoCloseable {
     @Override
     public void close() {
         task.close();
+        endpoints.close();
         healthChecks.close();
         nodeProber.close();
     }

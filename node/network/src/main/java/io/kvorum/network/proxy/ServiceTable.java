@@ -23,16 +23,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Computes the rules for Services and EndpointSlices, in a stable order. Pure. */
 final class ServiceTable {
+    /** The name of both the Service and the EndpointSlice of the API servers. */
+    static final ObjectKey API_SERVERS = new ObjectKey("default", "kubernetes");
+
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
+    private static final String PREFER_LOCAL = "kvorum.io/prefer-local";
     private static final int USUAL_AFFINITY_SECONDS = 10_800;
     private static final int MAX_AFFINITY_SECONDS = 86_400;
     static final int MAX_RULES_PER_NAMESPACE = 100_000;
     private static final int SEARCHED_PORTS_PER_RULE = 100;
     /** Sorts Services by age, so that a new Service never displaces one that is in use. */
-    private static final Comparator<Service> OLDEST_FIRST = Comparator.comparing((Service service) ->
+    static final Comparator<Service> OLDEST_FIRST = Comparator.comparing((Service service) ->
                     requireNonNullElse(service.getMetadata().getCreationTimestamp(), ""))
             .thenComparing(ObjectKey::of);
 
@@ -50,11 +55,13 @@ final class ServiceTable {
         this.answers = answers;
     }
 
-    /** Returns the Service that the EndpointSlice belongs to. */
+    /** Returns the Service that the EndpointSlice belongs to. Only the API servers' own slice belongs to their Service. */
     static Optional<ObjectKey> service(EndpointSlice slice) {
         return Optional.ofNullable(slice.getMetadata().getLabels())
                 .map(labels -> labels.get(SERVICE_NAME))
-                .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name));
+                .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name))
+                .filter(service -> !service.equals(API_SERVERS)
+                        || API_SERVERS.name().equals(slice.getMetadata().getName()));
     }
 
     /** @param overBudget receives each Service that is omitted because its namespace needs too many rules */
@@ -117,18 +124,21 @@ final class ServiceTable {
         ServiceSpec spec = service.getSpec();
         return RuleValues.protocol(port.getProtocol())
                 .filter(_ -> RuleValues.isPort(port.getPort()))
-                .map(protocol -> new ServicePortRules(
-                        ObjectKey.of(service) + ":" + port.getPort() + "/" + protocol,
-                        protocol,
-                        address,
-                        port.getPort(),
-                        outside(service, port),
-                        backends(port, slices),
-                        "Local".equals(spec.getInternalTrafficPolicy()),
-                        affinity(spec)));
+                .map(protocol -> {
+                    List<Backend> backends = backends(port, slices);
+                    return new ServicePortRules(
+                            ObjectKey.of(service) + ":" + port.getPort() + "/" + protocol,
+                            protocol,
+                            address,
+                            port.getPort(),
+                            outside(service, port, backends),
+                            backends,
+                            "Local".equals(spec.getInternalTrafficPolicy()),
+                            affinity(spec));
+                });
     }
 
-    private ServicePortRules.Outside outside(Service service, ServicePort port) {
+    private ServicePortRules.Outside outside(Service service, ServicePort port, List<Backend> backends) {
         ServiceSpec spec = service.getSpec();
         List<String> balancers = new ArrayList<>(RuleValues.addresses(balancers(service)));
         if (balancers.stream().anyMatch(node.externalAddresses()::contains)
@@ -148,7 +158,23 @@ final class ServiceTable {
                 RuleValues.addresses(spec.getExternalIPs()),
                 isClosed ? List.of() : balancers,
                 ranges,
-                "Local".equals(spec.getExternalTrafficPolicy()));
+                "Local".equals(spec.getExternalTrafficPolicy())
+                        || (prefersLocal(service) && backends.stream().anyMatch(Backend::local)));
+    }
+
+    /** Returns true for a packaged Service that keeps client addresses on the nodes of its pods, while other nodes forward to them. */
+    private static boolean prefersLocal(Service service) {
+        Map<String, String> annotations =
+                requireNonNullElse(service.getMetadata().getAnnotations(), Map.of());
+        return "kube-system".equals(service.getMetadata().getNamespace())
+                && "true".equals(annotations.get(PREFER_LOCAL));
+    }
+
+    /** Returns the Service's external IPs and load balancer addresses. */
+    static List<String> outsideAddresses(Service service) {
+        return RuleValues.addresses(
+                Stream.concat(service.getSpec().getExternalIPs().stream(), balancers(service).stream())
+                        .toList());
     }
 
     private static List<String> balancers(Service service) {

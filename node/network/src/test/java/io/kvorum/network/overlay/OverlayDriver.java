@@ -2,6 +2,7 @@ package io.kvorum.network.overlay;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.kvorum.network.PodForwarding;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,7 +23,9 @@ final class OverlayDriver {
         var nodes = new java.util.concurrent.atomic.AtomicReference<List<Node>>(List.of());
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         java.util.function.Consumer<String> annotate = System.out::println;
-        try (var overlay = new NodeOverlay(config, nodes::get, annotate)) {
+        try (var forwarding = new PodForwarding(config.clusterCidr(), PodForwarding.Masquerading.HERE);
+                var overlay = new NodeOverlay(config, nodes::get, annotate, forwarding::setOverlayRules)) {
+            forwarding.start();
             overlay.start();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 List<Node> named = new ArrayList<>();

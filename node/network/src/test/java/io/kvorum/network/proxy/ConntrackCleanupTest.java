@@ -20,8 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an external client's open connection to one of two pods, through the kernel. */
 class ConntrackCleanupTest {
-    private static final ProxyConfig CONFIG =
-            new ProxyConfig("node", NodeWithPod.NODE, List.of(), "10.42.0.0/16", Optional.empty(), true);
+    private static final ProxyConfig CONFIG = new ProxyConfig(
+            "node",
+            NodeWithPod.NODE,
+            List.of(),
+            "10.42.0.0/16",
+            "10.43.0.0/16",
+            ControlPlaneAccess.NONE,
+            Optional.empty(),
+            true);
     private static final String OTHER_POD = "10.42.0.6";
     /** Connects, waits for input, and only then sends a request. */
     private static final String CALLER = """

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EndpointNodesTest {
@@ -73,8 +74,12 @@ class EndpointNodesTest {
 
     /** The endpoints of the Service kubernetes have no node name. */
     @Test
-    void anEndpointWithANodesAddressIsOnThatNode() {
-        assertThat(NODES.of(endpoint("10.0.0.2"))).contains("h2");
-        assertThat(NODES.of(endpoint("10.9.9.9"))).isEmpty();
+    void anEndpointIsMatchedByAddressOnlyToAServer() {
+        Node server = node("h2", "10.0.0.2");
+        server.getMetadata().setLabels(Map.of("node-role.kubernetes.io/control-plane", "true"));
+        var nodes = new EndpointNodes("h1", List.of(server, node("h3", "10.0.0.2"), node("h4", "10.9.9.9")));
+
+        assertThat(nodes.of(endpoint("10.0.0.2"))).contains("h2");
+        assertThat(nodes.of(endpoint("10.9.9.9"))).isEmpty();
     }
 }

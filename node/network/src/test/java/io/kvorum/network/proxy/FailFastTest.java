@@ -71,4 +71,13 @@ class FailFastTest {
 
         assertThat(after.unreachable()).containsExactly("10.42.2.5");
     }
+
+    @Test
+    void anUnreachableNodeCannotBlockAnotherPodByReportingItsAddress() {
+        EndpointSlice forged = slice("agent", "10.42.1.6", "10.42.3.5");
+        forged.getEndpoints().getLast().setNodeName("h2");
+
+        assertThat(withSilentH2(forged, slice("web", "10.42.3.5")).unreachable())
+                .isEmpty();
+    }
 }

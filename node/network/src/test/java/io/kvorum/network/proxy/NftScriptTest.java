@@ -20,6 +20,8 @@ class NftScriptTest {
             "192.0.2.11",
             List.of(),
             "10.42.0.0/16",
+            "10.43.0.0/16",
+            ControlPlaneAccess.NONE,
             Optional.of(new ProxyConfig.ClusterDns("10.43.0.10", "169.254.20.10", 53)),
             true);
     private static final Backend HERE = new Backend("10.42.0.5", 8080, true);

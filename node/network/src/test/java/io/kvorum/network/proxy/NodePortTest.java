@@ -18,8 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections to node ports through the kernel, to a web server in a pod. */
 class NodePortTest {
-    private static final ProxyConfig CONFIG =
-            new ProxyConfig("node", NodeWithPod.NODE, List.of(), "10.42.0.0/16", Optional.empty(), true);
+    private static final ProxyConfig CONFIG = new ProxyConfig(
+            "node",
+            NodeWithPod.NODE,
+            List.of(),
+            "10.42.0.0/16",
+            "10.43.0.0/16",
+            ControlPlaneAccess.NONE,
+            Optional.empty(),
+            true);
 
     private NodeWithPod hosts;
 
@@ -127,5 +134,52 @@ class NodePortTest {
 
         loadBalancer(Map.of("kvorum.io/bound-ports", "TCP/127.0.0.1:80,UDP/100.64.0.1:80"));
         assertThat(answering(all)).containsExactly("100.64.0.1", NodeWithPod.NODE);
+    }
+
+    private static ServicePortRules withoutPods(int port, Outside outside) {
+        return new ServicePortRules(
+                "shop/web:" + port + "/tcp", "tcp", "10.43.0.8", port, outside, List.of(), false, Optional.empty());
+    }
+
+    @Test
+    void aServiceWithoutPodsDoesNotRejectTheResponsesToTheNode() {
+        awaitServer("node", NodeWithPod.POD + ":8080");
+        var rule = withoutPods(80, new Outside(Optional.of(31000), List.of(), List.of(), List.of(), false));
+        hosts.load("node", NftScript.whole(NftTableBuilder.table(List.of(rule), CONFIG)));
+
+        hosts.in("node", "curl", "-sf", "--max-time", "5", "--local-port", "31000", NodeWithPod.POD + ":8080/BSD");
+    }
+
+    @Test
+    void startupRemovesTheRulesOfAnEarlierReleaseForControlPlanePorts() {
+        hosts.start("other", "busybox", "httpd", "-f", "-p", "6443", "-h", "/usr/share/common-licenses");
+        String server = NodeWithPod.OTHER + ":6443";
+        awaitServer("node", server);
+        var etcd = new ServicePortRules(
+                "shop/etcd:2379/tcp",
+                "tcp",
+                "10.43.0.7",
+                2379,
+                new Outside(Optional.of(10250), List.of(), List.of(NodeWithPod.NODE), List.of(), false),
+                List.of(new Backend(NodeWithPod.POD, 8080, true)),
+                false,
+                Optional.empty());
+        var outside = new Outside(Optional.empty(), List.of(NodeWithPod.OTHER), List.of(), List.of(), false);
+        String script = NftScript.whole(
+                NftTableBuilder.table(List.of(etcd, withoutPods(6443, outside), withoutPods(81, outside)), CONFIG));
+        hosts.load("node", script);
+        ServiceRuleRepair.run(ControlPlaneAccess.NONE, hosts.place("node"));
+        assertThat(answers("node", server))
+                .as("a table of this release is kept")
+                .isFalse();
+
+        hosts.load("node", script.replaceAll(".*external-addresses.*", ""));
+        ServiceRuleRepair.run(ControlPlaneAccess.NONE, hosts.place("node"));
+
+        awaitServer("node", server);
+        assertThat(hosts.in("node", "nft", "-n", "list", "ruleset"))
+                .containsOnlyOnce(". 2379 :")
+                .contains("10.43.0.7 . 6 . 2379", NodeWithPod.OTHER + " . 6 . 81")
+                .doesNotContain(". 10250 :");
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceTableTest {
@@ -45,7 +46,15 @@ class ServiceTableTest {
             .build();
 
     private static List<String> listeners(List<String> externalAddresses) {
-        var node = new ProxyConfig("till", "10.0.0.9", externalAddresses, "10.42.0.0/16", Optional.empty(), true);
+        var node = new ProxyConfig(
+                "till",
+                "10.0.0.9",
+                externalAddresses,
+                "10.42.0.0/16",
+                "10.43.0.0/16",
+                ControlPlaneAccess.NONE,
+                Optional.empty(),
+                true);
         return new ServiceTable(node, Optional.empty(), endpoint -> true)
                 .rules(List.of(WEB), List.of(), _ -> {})
                 .getFirst()
@@ -99,7 +108,15 @@ class ServiceTableTest {
 
     @Test
     void serviceOfAnotherProxyGetsNoRules() {
-        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true);
+        var node = new ProxyConfig(
+                "till",
+                "10.0.0.9",
+                List.of(),
+                "10.42.0.0/16",
+                "10.43.0.0/16",
+                ControlPlaneAccess.NONE,
+                Optional.empty(),
+                true);
         Service other = WEB.edit()
                 .editMetadata()
                 .addToLabels("service.kubernetes.io/service-proxy-name", "mesh")
@@ -140,7 +157,15 @@ class ServiceTableTest {
                 .withPort(8080)
                 .endPort()
                 .build();
-        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true);
+        var node = new ProxyConfig(
+                "till",
+                "10.0.0.9",
+                List.of(),
+                "10.42.0.0/16",
+                "10.43.0.0/16",
+                ControlPlaneAccess.NONE,
+                Optional.empty(),
+                true);
         return new ServiceTable(
                         node,
                         Optional.of("a"),
@@ -186,7 +211,15 @@ class ServiceTableTest {
     }
 
     private static final ServiceTable TABLE = new ServiceTable(
-            new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty(), true),
+            new ProxyConfig(
+                    "till",
+                    "10.0.0.9",
+                    List.of(),
+                    "10.42.0.0/16",
+                    "10.43.0.0/16",
+                    ControlPlaneAccess.NONE,
+                    Optional.empty(),
+                    true),
             Optional.empty(),
             _ -> true);
 
@@ -277,5 +310,39 @@ class ServiceTableTest {
                 .withPort(port)
                 .endPort()
                 .build();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kube-system,till,true", "kube-system,other,false", "shop,till,false"})
+    void aPackagedServiceCanPreferLocalPods(String namespace, String node, boolean isLocal) {
+        Service service = WEB.edit()
+                .editMetadata()
+                .withNamespace(namespace)
+                .addToAnnotations("kvorum.io/prefer-local", "true")
+                .endMetadata()
+                .build();
+        EndpointSlice slice = slice(8080, 1);
+        slice.getMetadata().setNamespace(namespace);
+        slice.getEndpoints().getFirst().setNodeName(node);
+
+        assertThat(TABLE.rules(List.of(service), List.of(slice), _ -> {})
+                        .getFirst()
+                        .outside()
+                        .local())
+                .isEqualTo(isLocal);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kubernetes,true", "forged,false"})
+    void onlyTheSliceOfTheApiServersBelongsToTheirService(String name, boolean belongs) {
+        EndpointSlice slice = new EndpointSliceBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName(name)
+                .addToLabels("kubernetes.io/service-name", "kubernetes")
+                .endMetadata()
+                .build();
+
+        assertThat(ServiceTable.service(slice).isPresent()).isEqualTo(belongs);
     }
 }

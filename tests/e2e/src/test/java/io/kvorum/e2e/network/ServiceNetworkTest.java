@@ -168,6 +168,42 @@ class ServiceNetworkTest {
     }
 
     @Test
+    void anExternalIpGetsOnlyTheFreePortsOfANode() {
+        ingress.awaitTraefik();
+        String node = lab.address("h1");
+        server.apply("""
+                apiVersion: v1
+                kind: Service
+                metadata: {name: external}
+                spec:
+                  externalIPs: [%s]
+                  selector: {app: web}
+                  ports:
+                  - {name: supervisor, port: 9345, targetPort: 80}
+                  - {name: api, port: 6443, targetPort: 80}
+                  - {name: http, port: 80}
+                  - {name: free, port: 8089, targetPort: 80}
+                """.formatted(node));
+        Await.until(
+                "a response at the free port",
+                SOON,
+                () -> lab.exec("h1", SOON, "curl", "-sf", "--max-time", "2", node + ":8089")
+                                .exitCode()
+                        == 0);
+
+        for (int port : List.of(6443, 9345)) {
+            assertThat(onHost("curl", "-sk", "--max-time", "5", "https://" + node + ":" + port + "/ping"))
+                    .contains("pong");
+        }
+        Await.until(
+                "a response from Traefik",
+                SOON,
+                () -> ingress.asked("http://another.example/").contains("404 page not found"));
+        Await.until("the event", SOON, () -> server.kubectl("get", "events").contains("port 6443/TCP is not proxied"));
+        server.kubectl("delete", "service", "external");
+    }
+
+    @Test
     void ingressIsServedOnTheHttpAndHttpsPorts() {
         ingress.awaitTraefik();
         server.apply("""

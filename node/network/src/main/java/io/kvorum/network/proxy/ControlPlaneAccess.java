@@ -1,0 +1,58 @@
+package io.kvorum.network.proxy;
+
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.network.RuleValues;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The addresses and ports of the control plane that a node knows from its own configuration. Immutable.
+ *
+ * @param ports the configured TCP ports, in addition to the fixed ones
+ * @param addresses addresses of servers that no Node may list, such as the virtual IP
+ * @param endpoints the servers, load balancers and datastores that this node connects to; may be unresolved
+ */
+public record ControlPlaneAccess(List<Integer> ports, List<String> addresses, List<InetSocketAddress> endpoints) {
+    public static final ControlPlaneAccess NONE = new ControlPlaneAccess(List.of(), List.of(), List.of());
+
+    /** A load balancer in front of the servers may use this port, which on the nodes belongs to the ingress controller. */
+    static final int HTTPS = 443;
+
+    private static final Set<Integer> FIXED_TCP_PORTS =
+            Set.of(2379, 2380, 2381, 6444, 9345, 10010, 10248, 10249, 10250, 10257, 10259);
+    private static final Set<Integer> FIXED_UDP_PORTS = Set.of(2380, 8472);
+
+    public ControlPlaneAccess {
+        ports = List.copyOf(ports);
+        addresses = List.copyOf(addresses);
+        endpoints = List.copyOf(endpoints);
+    }
+
+    boolean hasPort(String protocol, int port) {
+        return protocol.equals("tcp")
+                ? FIXED_TCP_PORTS.contains(port) || ports.contains(port)
+                : protocol.equals("udp") && FIXED_UDP_PORTS.contains(port);
+    }
+
+    /** Adds the addresses and the port of the API servers. */
+    ControlPlaneAccess with(EndpointSlice apiServers) {
+        return new ControlPlaneAccess(
+                Stream.concat(
+                                ports.stream(),
+                                Stream.ofNullable(apiServers.getPorts())
+                                        .flatMap(List::stream)
+                                        .map(EndpointPort::getPort)
+                                        .filter(port -> RuleValues.isPort(port) && port != HTTPS))
+                        .toList(),
+                Stream.concat(
+                                addresses.stream(),
+                                Stream.ofNullable(apiServers.getEndpoints())
+                                        .flatMap(List::stream)
+                                        .flatMap(endpoint -> endpoint.getAddresses().stream()))
+                        .toList(),
+                endpoints);
+    }
+}
