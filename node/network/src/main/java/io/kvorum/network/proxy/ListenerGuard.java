@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.AgentAddresses;
 import io.kvorum.client.objects.LoadBalancerPorts;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,7 @@ final class ListenerGuard {
     private final ControlPlaneAccess controlPlane;
     private final Set<String> endpoints;
     private final Set<String> ownBalancerPorts;
+    private final Set<String> ownAddresses = new HashSet<>();
     private final Function<String, List<Node>> nodesAt;
     private final List<IpNetwork> internalCidrs;
     private final Map<String, Address> addresses = new HashMap<>();
@@ -73,6 +75,9 @@ final class ListenerGuard {
         this.endpoints = new HashSet<>(endpoints);
         apiServers.ifPresent(this::addEndpoints);
         this.ownBalancerPorts = own == null ? Set.of() : LoadBalancerPorts.of(own);
+        ownAddresses.add(config.nodeAddress());
+        ownAddresses.addAll(config.externalAddresses());
+        ownAddresses.addAll(NodeClaims.addresses(own)); // A cloud controller may add addresses.
         this.nodesAt = nodesAt;
         this.internalCidrs = List.of(IpNetwork.parse(config.clusterCidr()), IpNetwork.parse(config.serviceCidr()));
     }
@@ -248,8 +253,7 @@ final class ListenerGuard {
     }
 
     private boolean isOwn(String address) {
-        return address.equals(config.nodeAddress())
-                || config.externalAddresses().contains(address);
+        return ownAddresses.contains(address);
     }
 
     private static String portKey(String protocol, int port) {

@@ -193,5 +193,14 @@ class ListenerGuardTest {
 
         node("10.0.0.9", "TCP/80");
         assertThat(outside(service).balancerAddresses()).containsExactly("10.0.0.1", "10.0.0.9");
+
+        nodes.computeIfPresent(
+                "10.0.0.9",
+                (_, own) -> own.edit()
+                        .withNewStatus()
+                        .addNewAddress("192.0.2.7", "ExternalIP")
+                        .endStatus()
+                        .build());
+        assertThat(outside(service).balancerAddresses()).contains("192.0.2.7");
     }
 }
