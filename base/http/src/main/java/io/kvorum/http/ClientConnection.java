@@ -22,6 +22,7 @@ public final class ClientConnection {
 
     private final EndPoint socket;
     private final ClientConnections listener;
+    private final ClientKey address;
     private final FairShares.Claim slot;
     private final Set<ClientRequest> requests = ConcurrentHashMap.newKeySet();
     private final Set<String> tags = ConcurrentHashMap.newKeySet();
@@ -33,7 +34,8 @@ public final class ClientConnection {
     ClientConnection(EndPoint socket, ClientConnections listener) {
         this.socket = socket;
         this.listener = listener;
-        this.client = ClientKey.ofAddress(socket.getRemoteSocketAddress());
+        this.address = ClientKey.ofAddress(socket.getRemoteSocketAddress());
+        this.client = address;
         this.slot = listener.slots().claim(requests::isEmpty, this::abort);
     }
 
@@ -70,10 +72,14 @@ public final class ClientConnection {
             X509Certificate[] chain = tls.getSslEndPoint().getSslSessionData().peerCertificates();
             peerCertificates = chain == null ? List.of() : List.of(chain);
             if (chain != null
-                    && !authenticated(ClientKey.ofUser(SubjectName.of(chain[0]).commonName()))) {
+                    && !authenticated(clientKey(SubjectName.of(chain[0]).commonName()))) {
                 abort();
             }
         }
+    }
+
+    ClientKey clientKey(String user) {
+        return ClientKey.ofUser(user, address);
     }
 
     ClientKey client() {

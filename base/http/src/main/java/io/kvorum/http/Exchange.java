@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.model.share.ClientKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,6 +45,11 @@ public interface Exchange {
     /** Returns the request's part of its client's share; empty for an in-process call. */
     default Optional<ClientRequest> clientRequest() {
         return Optional.empty();
+    }
+
+    /** Returns the client whose share this request uses if it runs as the given user. */
+    default ClientKey clientKey(String user) {
+        return connection().map(open -> open.clientKey(user)).orElseGet(() -> ClientKey.ofUser(user));
     }
 
     /** Returns the request body; reading past the listener's limit throws {@link BodyTooLarge}. */

@@ -78,7 +78,7 @@ public final class PriorityAndFairness implements AutoCloseable {
         RequestInfo request = authenticated.request();
         boolean isWatch = request.verb().equals("watch");
         boolean isProxied = LongRunning.is(request) && !isWatch;
-        ClientKey client = ClientKey.ofUser(authenticated.caller().user());
+        ClientKey client = exchange.clientKey(authenticated.caller().user());
         if (!authenticated.caller().equals(Caller.ANONYMOUS)) {
             exchange.clientRequest().ifPresent(open -> assign(open, client, isProxied));
         }

@@ -98,7 +98,7 @@ public final class ServerMemory {
     }
 
     public Reservations reserve(String user, Exchange exchange) {
-        ClientKey client = ClientKey.ofUser(user);
+        ClientKey client = exchange.clientKey(user);
         ClientRequest request = exchange.clientRequest().orElse(null);
         return new Reservations(this, bodies.open(client, request), requests.open(client, request));
     }

@@ -2,12 +2,14 @@ package io.kvorum.model.share;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The party that gets one share of a resource. */
 public record ClientKey(Kind kind, String name) {
     private static final String SERVICE_ACCOUNT = "system:serviceaccount:";
+    private static final List<String> USERS_OF_ALL_NODES = List.of("system:kube-proxy", "system:k3s-controller");
 
     /** The source of the name. */
     public enum Kind {
@@ -23,6 +25,11 @@ public record ClientKey(Kind kind, String name) {
         return end < 0
                 ? new ClientKey(Kind.USER, user)
                 : new ClientKey(Kind.NAMESPACE, user.substring(SERVICE_ACCOUNT.length(), end));
+    }
+
+    /** Divides the users that all nodes have in common by source address. A node can get any number of their certificates. */
+    public static ClientKey ofUser(String user, ClientKey address) {
+        return ofUser(USERS_OF_ALL_NODES.contains(user) ? user + " at " + address.name() : user);
     }
 
     /** Returns the key of a client that has not authenticated. A closed socket may have no address. */

@@ -44,6 +44,16 @@ class FairSharesTest {
         assertThat(evicted).containsExactly("192.0.2.1:1", "192.0.2.2:1");
     }
 
+    @Test
+    void onlyUsersThatAllNodesHaveInCommonGetASharePerAddress() {
+        var first = new ClientKey(ClientKey.Kind.ADDRESS, "192.0.2.1");
+        var second = new ClientKey(ClientKey.Kind.ADDRESS, "192.0.2.2");
+
+        assertThat(ClientKey.ofUser("system:kube-proxy", first))
+                .isNotEqualTo(ClientKey.ofUser("system:kube-proxy", second));
+        assertThat(ClientKey.ofUser("alice", first)).isEqualTo(ClientKey.ofUser("alice", second));
+    }
+
     private boolean hold(String user) {
         return shares.claim(() -> false, () -> evicted.add(user)).hold(ClientKey.ofUser(user), 1);
     }
