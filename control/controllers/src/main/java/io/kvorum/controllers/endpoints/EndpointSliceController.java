@@ -90,6 +90,7 @@ public final class EndpointSliceController extends KeyedController {
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
                 .filter(PodEndpoint::counts)
+                .filter(pod -> PodEndpoint.isAccepted(pod, slices::find))
                 .filter(pod -> OptionalFields.isTrue(service.getSpec().getPublishNotReadyAddresses()) || hasNode(pod))
                 .toList();
         Slices.Changes changes = Slices.fit(service, backends, present, this::zoneOf);

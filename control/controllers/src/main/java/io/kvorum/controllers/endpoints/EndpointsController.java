@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
@@ -35,6 +36,7 @@ public final class EndpointsController extends KeyedController {
     private record Addresses(List<EndpointAddress> ready, List<EndpointAddress> notReady) {}
 
     private final ControllerContext context;
+    private final Informer<EndpointSlice> slices;
     private final Informer<Service> services;
 
     private final MutationCache<Endpoints> latest;
@@ -45,6 +47,7 @@ public final class EndpointsController extends KeyedController {
     public EndpointsController(ControllerContext context) {
         super("endpoints", 4);
         this.context = context;
+        this.slices = context.informers().of(EndpointSlice.class);
         this.services = context.informers().of(Service.class);
 
         Informer<Endpoints> endpoints = context.informers().of(Endpoints.class);
@@ -91,6 +94,7 @@ public final class EndpointsController extends KeyedController {
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
                 .filter(PodEndpoint::counts)
+                .filter(pod -> PodEndpoint.isAccepted(pod, slices::find))
                 .toList();
         List<EndpointSubset> subsets = subsets(service, backends);
         Map<String, String> labels = labels(service);

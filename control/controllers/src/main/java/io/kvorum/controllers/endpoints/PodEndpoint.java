@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.model.IpNetwork;
@@ -14,10 +16,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One pod of a Service, with the Service's ports resolved for that pod. Immutable. */
 record PodEndpoint(Pod pod, List<Port> ports) {
+    private static final ObjectKey API_SERVERS = new ObjectKey("default", "kubernetes");
+
     /** A port that the pod listens on. */
     record Port(String name, String protocol, int number, Optional<String> appProtocol) {}
 
@@ -31,6 +36,27 @@ record PodEndpoint(Pod pod, List<Port> ports) {
                 && pod.getStatus() != null
                 && pod.getStatus().getPodIP() != null
                 && !pod.getStatus().getPodIP().isEmpty();
+    }
+
+    /**
+     * Returns false for a pod with a loopback address, which the API server rejects in endpoints unless it has such an address itself, as
+     * in a test cluster.
+     */
+    static boolean isAccepted(Pod pod, Function<ObjectKey, Optional<EndpointSlice>> slices) {
+        return pod.getStatus() == null
+                || addresses(pod).noneMatch(IpNetwork::isLoopback)
+                || slices.apply(API_SERVERS).map(EndpointSlice::getEndpoints).orElse(List.of()).stream()
+                        .flatMap(endpoint -> endpoint.getAddresses().stream())
+                        .flatMap(address -> IpNetwork.address(address).stream())
+                        .allMatch(IpNetwork::isLoopback);
+    }
+
+    private static Stream<IpNetwork> addresses(Pod pod) {
+        return Stream.concat(
+                        Stream.ofNullable(pod.getStatus().getPodIP()),
+                        pod.getStatus().getPodIPs().stream().map(PodIP::getIp))
+                .filter(Objects::nonNull)
+                .flatMap(address -> IpNetwork.address(address).stream());
     }
 
     /** Omits the named ports that the pod does not have. */
@@ -75,12 +101,9 @@ record PodEndpoint(Pod pod, List<Port> ports) {
 
     /** Returns the pod's address in the given family, {@code IPv4} or {@code IPv6}. Omits one that would make all endpoints invalid. */
     Optional<String> address(String family) {
-        Stream<String> all = Stream.concat(
-                Stream.of(pod.getStatus().getPodIP()),
-                pod.getStatus().getPodIPs().stream().map(PodIP::getIp));
-        return all.filter(Objects::nonNull)
-                .flatMap(address -> IpNetwork.address(address).stream())
-                .filter(address -> address.isUnicastBeyondHost() && address.isIpv4() != family.equals("IPv6"))
+        return addresses(pod)
+                .filter(address -> (address.isUnicastBeyondHost() || address.isLoopback())
+                        && address.isIpv4() != family.equals("IPv6"))
                 .map(IpNetwork::addressText)
                 .findFirst();
     }

@@ -40,7 +40,7 @@ final class ListenerGuard {
     /**
      * The use of one address.
      *
-     * @param isInternal true for an address of a pod or a cluster IP
+     * @param isInternal true for an address in the pod or Service CIDR
      * @param balancerPorts the ports that ServiceLB has reserved on the nodes that have the address
      */
     private record Address(boolean isInternal, boolean isOfNode, Set<String> balancerPorts) {}
@@ -79,7 +79,13 @@ final class ListenerGuard {
         ownAddresses.addAll(config.externalAddresses());
         ownAddresses.addAll(NodeClaims.addresses(own)); // A cloud controller may add addresses.
         this.nodesAt = nodesAt;
-        this.internalCidrs = List.of(IpNetwork.parse(config.clusterCidr()), IpNetwork.parse(config.serviceCidr()));
+        this.internalCidrs = Stream.of(config.clusterCidr(), config.serviceCidr())
+                .map(IpNetwork::parse)
+                // Such a CIDR also contains the local network.
+                .filter(cidr -> IpNetwork.address(config.nodeAddress())
+                        .filter(cidr::contains)
+                        .isEmpty())
+                .toList();
     }
 
     private void addEndpoints(EndpointSlice apiServers) {
@@ -174,8 +180,8 @@ final class ListenerGuard {
 
     private Optional<String> conflict(ServicePortRules rule, String text) {
         Address address = address(text);
-        if (address.isInternal()) {
-            return Optional.of("the address belongs to the pod or Service network");
+        if (clusterAddresses.contains(text) && !isOwn(text)) {
+            return Optional.of("the address is a cluster IP");
         }
         if ((address.isOfNode() && controlPlane.hasPort(rule.protocol(), rule.port()))
                 || (endpoints.contains(rule.listener(text)) && !leadsToServers(rule))) {
@@ -209,6 +215,9 @@ final class ListenerGuard {
             return Optional.of(CONTROL_PLANE);
         }
         Address address = address(text);
+        if (address.isInternal()) {
+            return Optional.of("the address belongs to the pod or Service network");
+        }
         String port = portKey(rule.protocol(), rule.port());
         boolean isHolder = rule.service().namespace().equals(SYSTEM)
                 || rule.outside().balancerAddresses().contains(text);
@@ -245,7 +254,7 @@ final class ListenerGuard {
         }
         IpNetwork parsed = IpNetwork.address(text).orElseThrow();
         return new Address(
-                clusterAddresses.contains(text) || internalCidrs.stream().anyMatch(cidr -> cidr.contains(parsed)),
+                internalCidrs.stream().anyMatch(cidr -> cidr.contains(parsed)),
                 !nodes.isEmpty() || controlPlane.addresses().contains(text),
                 nodes.stream()
                         .flatMap(node -> LoadBalancerPorts.of(node).stream())

@@ -203,4 +203,10 @@ class ListenerGuardTest {
                         .build());
         assertThat(outside(service).balancerAddresses()).contains("192.0.2.7");
     }
+
+    @Test
+    void aLoadBalancerAddressMayBeInThePodCidrButNotAClusterIp() {
+        assertThat(outside(service("shop", 80, "10.42.200.1", "10.96.0.1")).balancerAddresses())
+                .containsExactly("10.42.200.1");
+    }
 }
