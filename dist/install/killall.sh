@@ -16,11 +16,13 @@ for service in /etc/init.d/k3s*; do
   [ ! -x "$service" ] || "$service" stop
 done
 
-# Prints the processes whose command line matches the pattern.
+# Prints root's processes in this PID namespace whose command line matches the pattern.
 processes() {
   for process in /proc/[0-9]*; do
     # shellcheck disable=SC2254 # a pattern
-    case $(tr '\0' ' ' 2>/dev/null <"$process/cmdline") in $1) echo "${process#/proc/}" ;; esac
+    case $(tr '\0' ' ' 2>/dev/null <"$process/cmdline") in $1) ;; *) continue ;; esac
+    [ "$(readlink "$process/ns/pid")" = "$(readlink /proc/self/ns/pid)" ] || continue
+    ! grep -qs '^Uid:[[:space:]]*0[[:space:]]' "$process/status" || echo "${process#/proc/}"
   done
 }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /** Finds the server and agent processes of this host. Stateless. */
 final class RunningNodes {
     private static final Path PROC = Path.of("/proc");
+    private static final int SETUID = 04000;
     private static final Pattern SERVICE = Pattern.compile("/(k3s[^/\\n]*)\\.service");
 
     private RunningNodes() {}
@@ -38,7 +39,9 @@ final class RunningNodes {
                     || !Files.readSymbolicLink(process.resolve("ns/net"))
                             .equals(Files.readSymbolicLink(self.resolve("ns/net")))
                     || !Files.readSymbolicLink(process.resolve("ns/pid"))
-                            .equals(Files.readSymbolicLink(self.resolve("ns/pid")))) {
+                            .equals(Files.readSymbolicLink(self.resolve("ns/pid")))
+                    || (isInPod(process) && !isInPod(self))
+                    || isSetuid(process)) {
                 return Optional.empty();
             }
             Map<String, String> environment = new TreeMap<>();
@@ -59,6 +62,16 @@ final class RunningNodes {
         } catch (IOException e) {
             return Optional.empty(); // the process has exited
         }
+    }
+
+    /** A pod with hostPID and hostNetwork shares the host's namespaces, but cannot leave its cgroup. */
+    private static boolean isInPod(Path process) throws IOException {
+        return text(process.resolve("cgroup")).contains("/kubepods");
+    }
+
+    /** A setuid program runs as root with an environment that another user chose. */
+    private static boolean isSetuid(Path process) throws IOException {
+        return ((int) Files.getAttribute(process.resolve("exe"), "unix:mode") & SETUID) != 0;
     }
 
     private static String text(Path file) throws IOException {

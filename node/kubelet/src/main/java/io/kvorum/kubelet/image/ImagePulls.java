@@ -145,7 +145,8 @@ public final class ImagePulls {
         }
         Optional<Image> present = cri.imageStatus(request.image());
         String policy = policyOf(container);
-        if (present.isPresent() && !policy.equals("Always") && mayUse(pod, request.image(), present.get())) {
+        boolean isRefreshed = policy.equals("Always") || (!policy.equals("Never") && isUpgradeImage(request.image()));
+        if (present.isPresent() && !isRefreshed && mayUse(pod, request.image(), present.get())) {
             return new ImagePullResult.Ready(
                     "Container image \"%s\" already present on machine".formatted(request.image()));
         }
@@ -167,6 +168,11 @@ public final class ImagePulls {
             }
         });
         return new ImagePullResult.Underway();
+    }
+
+    /** Any pod can give this bundled image any tag, so a tag that is present may still have an earlier release's script. */
+    private static boolean isUpgradeImage(String image) {
+        return image.matches("(docker\\.io/)?rancher/k3s-upgrade:[^@]+");
     }
 
     private boolean mayUse(Pod pod, String name, Image image) {

@@ -123,4 +123,20 @@ final class SelfExtractingTest {
             server.destroyForcibly();
         }
     }
+
+    @Test
+    void anotherProgramWithAVersionInItsPathDoesNotKeepThatVersion() throws IOException {
+        Path unused = Files.createDirectories(unpacked("2".repeat(64)));
+        Path program =
+                Files.createDirectories(directory.resolve("2".repeat(64))).resolve("java");
+        new Shell().run(LIMIT, List.of("cp", "/bin/sleep", program.toString())).expectSuccess();
+        Process other = new ProcessBuilder(program.toString(), "60").start();
+        try {
+            unpack();
+
+            assertThat(unused).doesNotExist();
+        } finally {
+            other.destroyForcibly();
+        }
+    }
 }

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how an upgrade Plan replaces a node's binary, with a fake node and fake releases. */
 final class UpgradeScriptTest {
@@ -72,13 +74,34 @@ final class UpgradeScriptTest {
     }
 
     private void run(String hash) throws IOException {
-        Files.createDirectories(shown());
+        hostProcess(directory.resolve("proc/1"));
+        hostProcess(shown());
         Files.writeString(shown().resolve("cmdline"), "java\0io.kvorum.cli.Main\0");
         Path address = Files.writeString(directory.resolve("address"), directory.resolve("releases") + "\n");
         Files.writeString(
                 shown().resolve("environ"),
                 "KVORUM_ARGUMENTS=server\037\0KVORUM_SELF=%s\0KVORUM_HOME=/data/%s\0KVORUM_RELEASES_FILE=%s\0"
                         .formatted(program, hash, address));
+    }
+
+    /** Each process has its own mount namespace, as a service with PrivateTmp=yes does. */
+    private static void hostProcess(Path process) throws IOException {
+        shell(process, """
+                mkdir ns
+                ln -s pid:1 ns/pid
+                ln -s user:1 ns/user
+                ln -s "mnt:$$" ns/mnt
+                ln -s / root
+                touch exe
+                printf 'Uid:\t0\t0\t0\t0\\nCapEff:\t000001ffffffffff\\n' >status
+                """);
+    }
+
+    private static void shell(Path workingDirectory, String commands) throws IOException {
+        Files.createDirectories(workingDirectory);
+        new Shell()
+                .run(Duration.ofMinutes(1), List.of("sh", "-ec", "cd \"$0\"; " + commands, workingDirectory.toString()))
+                .expectSuccess();
     }
 
     @AfterEach
@@ -135,5 +158,34 @@ final class UpgradeScriptTest {
         upgrade().expectSuccess();
 
         assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sed -i '/Uid/s/0/1000/' status",
+                "sed -i s/01ffffffffff/0000a80425fb/ status",
+                "ln -sfn pid:2 ns/pid",
+                "ln -sfn user:2 ns/user",
+                "ln -sfn . root",
+                "chmod u+s exe",
+                "rm status"
+            })
+    void aProcessThatOnlyResemblesTheNodeIsIgnored(String difference) throws IOException {
+        node("older", "v1.35.9+kvorum3");
+        Path other = directory.resolve("proc/00-first");
+        Path otherProgram = directory.resolve("tenant/k3s");
+        ImageScript.write(otherProgram, programOf("other", "v9.0.0+kvorum1") + "touch \"$0.ran\"\n");
+        hostProcess(other);
+        Files.copy(shown().resolve("cmdline"), other.resolve("cmdline"));
+        Files.writeString(
+                other.resolve("environ"),
+                Files.readString(shown().resolve("environ")).replace(program.toString(), otherProgram.toString()));
+        shell(other, difference);
+
+        upgrade().expectSuccess();
+
+        assertThat(otherProgram.resolveSibling("k3s.ran")).doesNotExist();
+        assertThat(program).content().contains("hash=wanted");
     }
 }
