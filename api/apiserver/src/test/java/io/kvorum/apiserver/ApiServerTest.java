@@ -350,7 +350,7 @@ class ApiServerTest {
     @Test
     void logsAreStreamedFromTheKubelet() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        int kubelet = server.serve(exchange -> {
+        int kubelet = server.serve("log-node", exchange -> {
             asked.add(exchange.rawPath() + "?" + exchange.rawQuery() + " "
                     + exchange.peerCertificates()
                             .getFirst()
@@ -374,6 +374,7 @@ class ApiServerTest {
     @Test
     void unreachableKubeletIsReachedThroughItsTunnel() throws Exception {
         int kubelet = server.serve(
+                "hidden-node",
                 exchange -> exchange.respond(200, "text/plain", "hello\n".getBytes(StandardCharsets.UTF_8)));
         server.runPod("hidden", "hidden-node", 1);
         assertThat(server.admin()
@@ -391,7 +392,7 @@ class ApiServerTest {
     @Test
     void execStreamIsProxiedUnchanged() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
-        int kubelet = server.serve(exchange -> {
+        int kubelet = server.serve("exec-node", exchange -> {
             asked.add(exchange.method() + " " + exchange.rawPath() + "?" + exchange.rawQuery() + " "
                     + exchange.requestHeaders()
                             .first("X-Stream-Protocol-Version")

@@ -11,6 +11,7 @@ import io.kvorum.apiserver.authn.external.AuthenticationArguments;
 import io.kvorum.apiserver.bootstrap.ClusterIdentity;
 import io.kvorum.apiserver.discovery.VersionInfo;
 import io.kvorum.apiserver.proxy.Egress;
+import io.kvorum.apiserver.proxy.KubeletCertificate;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.http.Endpoint;
@@ -106,7 +107,7 @@ final class RunningServer implements AutoCloseable {
                 new Registry(store, new ServedKinds(KINDS), clock, new SecureRandom(), RegistryConfiguration.STANDARD);
         registry.start();
         SSLContext kubeletTls = Trust.clientContext(
-                serverCa.chain(),
+                new KubeletCertificate(Trust.in(serverCa.chain())),
                 new ReloadableKeyManager(clientCa.issue(LeafProfile.client("system:apiserver", "system:masters"))));
         ArgumentValues given = ArgumentValues.ofApiServer(arguments);
         audit = Audit.open(new AuditArguments(given), clock, new PrometheusRegistry());
@@ -143,7 +144,7 @@ final class RunningServer implements AutoCloseable {
                         List.of(),
                         tasks));
         api.start();
-        listener = listener(api, clientCa);
+        listener = listener(api, LeafProfile.server("server", List.of("127.0.0.1", "localhost")));
         if (!api.awaitBootstrap(Duration.ofSeconds(30))) {
             throw new IllegalStateException("no bootstrap within 30 s");
         }
@@ -169,9 +170,13 @@ final class RunningServer implements AutoCloseable {
         tunnels.put(node, port);
     }
 
-    /** A kubelet (or anything else of the cluster's own) on the loopback address. */
-    int serve(Endpoint endpoint) {
-        HttpsServer other = listener(endpoint, clientCa);
+    /** Starts the kubelet of a node on the loopback address. */
+    int serve(String node, Endpoint endpoint) {
+        return serve(LeafProfile.server(node, List.of(node, "127.0.0.1", "localhost")), endpoint);
+    }
+
+    int serve(LeafProfile certificate, Endpoint endpoint) {
+        HttpsServer other = listener(endpoint, certificate);
         others.add(other);
         return other.addresses().getFirst().getPort();
     }
@@ -209,11 +214,11 @@ final class RunningServer implements AutoCloseable {
                         "{'apiVersion':'v1','kind':'ServiceAccount','metadata':{'name':'default'}}");
     }
 
-    private HttpsServer listener(Endpoint endpoint, CertificateAuthority clients) {
-        Identity serving = serverCa.issue(LeafProfile.server("server", List.of("127.0.0.1", "localhost")));
+    private HttpsServer listener(Endpoint endpoint, LeafProfile certificate) {
+        Identity serving = serverCa.issue(certificate);
         HttpsServer https = new HttpsServer(
                 HttpConfig.listeningOn(new InetSocketAddress("127.0.0.1", 0)),
-                new Tls(new ReloadableKeyManager(serving), Trust.in(clients.chain()), ClientCertificates.WANTED),
+                new Tls(new ReloadableKeyManager(serving), Trust.in(clientCa.chain()), ClientCertificates.WANTED),
                 endpoint);
         https.start();
         return https;

@@ -45,7 +45,7 @@ class SocketSessionTest {
     @BeforeAll
     static void start() throws Exception {
         server = new RunningServer(directory);
-        int kubelet = server.serve(exchange -> {
+        int kubelet = server.serve("session-node", exchange -> {
             String protocol =
                     exchange.requestHeaders().first("X-Stream-Protocol-Version").orElse("none");
             asked.add(exchange.rawPath() + "?" + exchange.rawQuery() + " " + protocol);

@@ -2,6 +2,7 @@ package io.kvorum.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.http.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,10 +38,10 @@ class TenantIsolationTest {
         admin = server.admin();
         node = server.client("system:node:h1", "system:nodes");
         server.makeWeb();
-        int kubelet = server.serve(exchange ->
-                exchange.respond(200, "text/plain", exchange.rawPath().getBytes(StandardCharsets.UTF_8)));
-        server.runPod("p", "h1", kubelet);
-        server.runPod("q", "proxy1", kubelet);
+        Endpoint kubelet = exchange ->
+                exchange.respond(200, "text/plain", exchange.rawPath().getBytes(StandardCharsets.UTF_8));
+        server.runPod("p", "h1", server.serve("h1", kubelet));
+        server.runPod("q", "proxy1", server.serve("proxy1", kubelet));
     }
 
     @AfterAll

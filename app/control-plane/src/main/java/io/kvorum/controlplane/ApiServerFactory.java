@@ -9,6 +9,7 @@ import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.discovery.VersionInfo;
 import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.proxy.Egress;
+import io.kvorum.apiserver.proxy.KubeletCertificate;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.kinds.ServedKinds;
@@ -153,7 +154,8 @@ public final class ApiServerFactory {
 
     private Supplier<SSLContext> kubeletTls() {
         SSLContext context = Trust.clientContext(
-                certificates.serverAuthorities(), certificates.live(certificates.apiServerClient()));
+                new KubeletCertificate(Trust.in(certificates.serverAuthorities())),
+                certificates.live(certificates.apiServerClient()));
         return () -> context;
     }
 }

@@ -27,8 +27,6 @@ public final class Connections {
     private static final List<String> LOG_PARAMETERS = List.of(
             "follow", "previous", "sinceSeconds", "sinceTime", "timestamps", "tailLines", "limitBytes", "stream");
 
-    private static final int MAX_PORT = 65_535;
-
     /** As in {@code api/v1/nodes/NAME/proxy}. */
     private static final int CLUSTER_PROXY_SEGMENTS = 5;
 
@@ -42,7 +40,7 @@ public final class Connections {
     private final ClusterObjects objects;
     private final Relay relay;
 
-    /** @param kubeletTls verifies kubelets and presents the client certificate; called for each connection */
+    /** @param kubeletTls verifies kubelets with {@link KubeletCertificate} and presents the client certificate; called for each connection */
     public Connections(
             ClusterObjects objects,
             ServiceBackends services,
@@ -111,13 +109,7 @@ public final class Connections {
         Stream.of("ports", "port")
                 .flatMap(name -> exchange.query().all(name).stream())
                 .flatMap(list -> Stream.of(list.split(",", -1)))
-                .forEach(port -> {
-                    if (!port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > MAX_PORT) {
-                        throw ApiException.badRequest(
-                                "port \"%s\" must be a number from 1 to %d".formatted(port, MAX_PORT));
-                    }
-                    append(query, "port", port);
-                });
+                .forEach(port -> append(query, "port", Integer.toString(port(port))));
         return query.toString();
     }
 
@@ -179,11 +171,15 @@ public final class Connections {
             }
             return name.isHttps() ? 443 : 80;
         }
-        try {
-            return Integer.parseInt(name.port());
-        } catch (NumberFormatException e) {
-            throw ApiException.badRequest("the port of a pod must be a number, got " + name.port());
+        return port(name.port());
+    }
+
+    private static int port(String text) {
+        if (!text.matches("[1-9]\\d{0,4}") || !Backend.isPort(Integer.parseInt(text))) {
+            throw ApiException.badRequest(
+                    "port \"%s\" must be a number from 1 to %d".formatted(text, Backend.MAX_PORT));
         }
+        return Integer.parseInt(text);
     }
 
     private static String logPath(Exchange exchange, JsonNode pod, String container) {

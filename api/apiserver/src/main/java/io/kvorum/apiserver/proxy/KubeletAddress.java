@@ -1,14 +1,18 @@
 package io.kvorum.apiserver.proxy;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.model.IpNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
@@ -29,7 +33,7 @@ final class KubeletAddress {
 
     private final ClusterObjects objects;
     private final KubeletTunnels tunnels;
-    /** The time of the last failed probe, by address. Entries of deleted nodes are few and small. */
+    /** The time of the last failed probe, by node. Entries of deleted nodes are few and small. */
     private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
 
     KubeletAddress(ClusterObjects objects, KubeletTunnels tunnels) {
@@ -37,7 +41,7 @@ final class KubeletAddress {
         this.tunnels = tunnels;
     }
 
-    /** @throws ApiException if the node does not exist or reports no address */
+    /** @throws ApiException if the node does not exist or reports no valid address */
     Backend at(String nodeName, String pathAndQuery) {
         JsonNode node = objects.find(KnownResources.NODES, "", nodeName)
                 .orElseThrow(() -> ApiException.notFound(KnownResources.NODES, nodeName));
@@ -45,50 +49,52 @@ final class KubeletAddress {
         if (port.isEmpty()) {
             return of(node, pathAndQuery);
         }
-        var around = new Backend(Backend.Kind.KUBELET, LOOPBACK, port.getAsInt(), pathAndQuery);
-        if (!hasAddress(node)) {
-            return around;
-        }
-        Backend direct = of(node, pathAndQuery);
-        return answers(direct) ? direct : around;
+        return reported(node, pathAndQuery)
+                .filter(this::answers)
+                .orElseGet(() -> new Backend(Backend.Kind.KUBELET, LOOPBACK, port.getAsInt(), pathAndQuery, nodeName));
     }
 
     private boolean answers(Backend direct) {
-        Long since = silentSince.get(direct.authority());
+        Long since = silentSince.get(direct.node());
         if (since != null && System.nanoTime() - since < TRUSTED.toNanos()) {
             return false;
         }
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(direct.host(), direct.port()), (int) CONNECT.toMillis());
-            silentSince.remove(direct.authority());
+            silentSince.remove(direct.node());
             return true;
         } catch (IOException e) {
-            silentSince.put(direct.authority(), System.nanoTime());
+            silentSince.put(direct.node(), System.nanoTime());
             return false;
         }
     }
 
-    private static boolean hasAddress(JsonNode node) {
-        return !node.path("status").path("addresses").isEmpty();
+    static Backend of(JsonNode node, String pathAndQuery) {
+        return reported(node, pathAndQuery)
+                .orElseThrow(() -> ApiException.internal(
+                        "node %s reports no valid address for its kubelet".formatted(Fields.name(node))));
     }
 
-    static Backend of(JsonNode node, String pathAndQuery) {
-        int port = node.path("status")
+    private static Optional<Backend> reported(JsonNode node, String pathAndQuery) {
+        int reportedPort = node.path("status")
                 .path("daemonEndpoints")
                 .path("kubeletEndpoint")
                 .path("Port")
                 .asInt(0);
+        int port = reportedPort > 0 ? reportedPort : DEFAULT_PORT;
         for (String type : PREFERRED) {
             for (JsonNode address : node.path("status").path("addresses")) {
-                if (address.path("type").asString("").equals(type)) {
-                    return new Backend(
-                            Backend.Kind.KUBELET,
-                            address.path("address").asString(""),
-                            port > 0 ? port : DEFAULT_PORT,
-                            pathAndQuery);
+                String host = address.path("address").asString("");
+                if (address.path("type").asString("").equals(type) && isHost(host) && Backend.isPort(port)) {
+                    return Optional.of(new Backend(Backend.Kind.KUBELET, host, port, pathAndQuery, Fields.name(node)));
                 }
             }
         }
-        throw ApiException.internal("node %s reports no address for its kubelet".formatted(Fields.name(node)));
+        return Optional.empty();
+    }
+
+    private static boolean isHost(String text) {
+        return IpNetwork.address(text).isPresent()
+                || Names.dns1123Subdomain(text.toLowerCase(Locale.ROOT)).isEmpty();
     }
 }

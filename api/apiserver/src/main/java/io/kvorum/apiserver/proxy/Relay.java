@@ -13,12 +13,12 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 
@@ -26,6 +26,8 @@ import javax.net.ssl.SSLContext;
 final class Relay {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int ERROR_BYTES = 2048;
+    /** Matches a redirect without a scheme, a host, percent-encoding or {@code ..}, which stays below the proxy's path. */
+    private static final Pattern OWN_PATH = Pattern.compile("(?!//|.*\\.\\.)[\\w./-]+(\\?.*)?");
     /** Hop-by-hop headers, and credentials that the backend must not see. */
     private static final List<String> NOT_PASSED_ON = List.of(
             "connection",
@@ -73,11 +75,10 @@ final class Relay {
 
     /** Streams a container's log, and passes on the kubelet's errors. */
     void log(Exchange exchange, Backend backend) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(backend.uri()).build();
-        HttpResponse<InputStream> response = send(backend, request);
+        BackendResponse response = sendToKubelet(backend, "GET", new Headers(), InputStream.nullInputStream());
         try (InputStream body = response.body()) {
-            if (response.statusCode() != 200) {
-                throw rejection(response.statusCode(), text(body));
+            if (response.status() != 200) {
+                throw rejection(response.status(), text(body));
             }
             if (WebSocket.isAskedFor(exchange.requestHeaders())) {
                 WebSocketLog.send(exchange, body);
@@ -90,11 +91,12 @@ final class Relay {
 
     /** Proxies one request. Redirects and the links of HTML pages are rewritten to lead through the proxy. */
     void plain(Exchange exchange, Backend backend, ProxyUrls urls) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(backend.uri());
-        passedOn(exchange.requestHeaders()).forEach(request::header);
-        request.header("X-Forwarded-For", exchange.remoteAddress()).header("X-Forwarded-Uri", exchange.rawPath());
-        copyBody(exchange, request);
-        HttpResponse<InputStream> response = send(backend, request.build());
+        Headers forwarded = passedOn(exchange.requestHeaders())
+                .add("X-Forwarded-For", exchange.remoteAddress())
+                .add("X-Forwarded-Uri", exchange.rawPath());
+        BackendResponse response = backend.kind() == Backend.Kind.KUBELET
+                ? sendToKubelet(backend, exchange.method(), forwarded, exchange.body())
+                : sendToPod(backend, exchange, forwarded);
         try (InputStream body = response.body()) {
             copyHeaders(response, exchange);
             Headers headers = exchange.responseHeaders();
@@ -102,30 +104,27 @@ final class Relay {
                     .filter(location -> !location.isEmpty())
                     .ifPresent(location -> headers.set("Location", urls.rewrite(location)));
             if (!isRewritablePage(exchange, response)) {
-                copyResponse(exchange, response.statusCode(), body);
+                copyResponse(exchange, response.status(), body);
                 return;
             }
             boolean isCompressed = headers.first("Content-Encoding").isPresent();
             headers.remove("Content-Encoding");
             try (InputStream page = isCompressed ? new GZIPInputStream(body) : body) {
-                pump(page, new HtmlLinks(exchange.respond(response.statusCode()), urls));
+                pump(page, new HtmlLinks(exchange.respond(response.status()), urls));
             }
         }
     }
 
-    private static boolean isRewritablePage(Exchange exchange, HttpResponse<InputStream> response) {
+    private static boolean isRewritablePage(Exchange exchange, BackendResponse response) {
         String type = response.headers()
-                .firstValue("Content-Type")
+                .first("Content-Type")
                 .orElse("")
                 .split(";", 2)[0]
                 .strip();
         return type.equalsIgnoreCase("text/html")
-                && response.headers()
-                        .firstValue("Content-Encoding")
-                        .orElse("gzip")
-                        .equals("gzip")
+                && response.headers().first("Content-Encoding").orElse("gzip").equals("gzip")
                 && !exchange.method().equals("HEAD")
-                && !List.of(204, 206, 304).contains(response.statusCode());
+                && !List.of(204, 206, 304).contains(response.status());
     }
 
     static void copyBody(Exchange exchange, HttpRequest.Builder request) throws IOException {
@@ -144,17 +143,17 @@ final class Relay {
         }
     }
 
-    static void answer(Exchange exchange, HttpResponse<InputStream> response) throws IOException {
+    static void answer(Exchange exchange, BackendResponse response) throws IOException {
         try (InputStream body = response.body()) {
             copyHeaders(response, exchange);
-            copyResponse(exchange, response.statusCode(), body);
+            copyResponse(exchange, response.status(), body);
         }
     }
 
-    private static void copyHeaders(HttpResponse<InputStream> response, Exchange exchange) {
-        response.headers().map().forEach((name, values) -> {
+    private static void copyHeaders(BackendResponse response, Exchange exchange) {
+        response.headers().forEach((name, value) -> {
             if (!name.startsWith(":") && isPassedOn(name)) {
-                values.forEach(value -> exchange.responseHeaders().add(name, value));
+                exchange.responseHeaders().add(name, value);
             }
         });
     }
@@ -259,9 +258,31 @@ final class Relay {
         }
     }
 
-    private HttpResponse<InputStream> send(Backend backend, HttpRequest request) throws IOException {
+    private BackendResponse sendToKubelet(Backend kubelet, String method, Headers headers, InputStream body) {
+        UpgradedConnection connection = open(kubelet);
         try {
-            return client(backend).http().send(request, BodyHandlers.ofInputStream());
+            BackendResponse response = connection.send(method, headers, body);
+            // The client would follow a redirect with its own credentials.
+            if (!response.headers().all("Location").stream().allMatch(OWN_PATH.asMatchPredicate())) {
+                throw ApiException.internal(
+                        "the kubelet of node %s redirected the request outside its own API".formatted(kubelet.node()));
+            }
+            return response;
+        } catch (IOException e) {
+            connection.close();
+            throw unreachable(kubelet, e);
+        } catch (RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    private BackendResponse sendToPod(Backend backend, Exchange exchange, Headers headers) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(backend.uri());
+        headers.forEach(request::header);
+        copyBody(exchange, request);
+        try {
+            return BackendResponse.of(pods.http().send(request.build(), BodyHandlers.ofInputStream()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + backend.authority());

@@ -6,6 +6,7 @@ import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.ClusterObjects.Following;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.model.IpNetwork;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,17 +31,19 @@ public final class ServiceBackends implements AutoCloseable {
      *
      * @param service the owning Service
      * @param ports pod ports by Service port name
-     * @param ready ready addresses
+     * @param ready ready IP addresses; DNS names are omitted, because they can resolve to addresses that validation rejects
      */
     private record Slice(String service, Map<String, Integer> ports, List<String> ready) {
         static Slice of(JsonNode slice) {
             Map<String, Integer> ports = new HashMap<>();
-            Tree.objects(slice, "ports")
+            Tree.objects(slice, "ports").stream()
+                    .filter(port -> Backend.isPort(Tree.number(port, "port")))
                     .forEach(port -> ports.put(Tree.text(port, "name"), (int) Tree.number(port, "port")));
             List<String> ready = Tree.objects(slice, "endpoints").stream()
                     .filter(endpoint ->
                             endpoint.path("conditions").path("ready").asBoolean(true))
                     .map(endpoint -> endpoint.path("addresses").path(0).asString(""))
+                    .filter(address -> IpNetwork.address(address).isPresent())
                     .toList();
             return new Slice(
                     Tree.text(slice, "metadata", "labels", "kubernetes.io/service-name"), Map.copyOf(ports), ready);

@@ -84,7 +84,7 @@ public final class ServiceRelay {
         } else {
             HttpRequest.Builder request = request(headers, timeout);
             Relay.copyBody(exchange, request);
-            Relay.answer(exchange, first(path, backend -> send(request, backend.uri())));
+            Relay.answer(exchange, BackendResponse.of(first(path, backend -> send(request, backend.uri()))));
         }
     }
 

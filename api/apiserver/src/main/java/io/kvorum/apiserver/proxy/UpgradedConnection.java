@@ -1,31 +1,38 @@
 package io.kvorum.apiserver.proxy;
 
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.RequestHead;
 import io.kvorum.model.task.Threads;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Locale;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** A backend connection for a protocol upgrade: sends one request, then copies bytes in both directions. */
+/**
+ * A backend connection for one request: a protocol upgrade, or any request to a kubelet. Kubelets are not called with HttpClient,
+ * which pools connections by address and would reuse one for another Node that reports the same address.
+ */
 final class UpgradedConnection implements AutoCloseable {
     private static final Duration ANSWER_DEADLINE = Duration.ofSeconds(30);
+    /** Longer than the time for which callers wait, such as for the statistics of a busy node. */
+    private static final Duration RESPONSE_DEADLINE = Duration.ofMinutes(5);
     /** The time that the client may keep sending after the backend has finished. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(10);
 
     private static final int BUFFER_BYTES = 32 * 1024;
+    private static final int MAX_REQUEST_BYTES = 256 * 1024;
     private static final int ERROR_BYTES = 64 * 1024;
-    private static final int MAX_CHUNK_HEADER_BYTES = 4096;
 
     private final Backend backend;
     private final Socket socket;
@@ -55,16 +62,49 @@ final class UpgradedConnection implements AutoCloseable {
     }
 
     private static SSLSocket secure(Socket plain, Backend backend, BackendClient client) throws IOException {
-        SSLSocket secure =
-                (SSLSocket) client.tls().getSocketFactory().createSocket(plain, backend.host(), backend.port(), true);
+        boolean isKubelet = backend.kind() == Backend.Kind.KUBELET;
+        String peer = isKubelet ? backend.node() : backend.host();
+        SSLSocket secure = (SSLSocket) client.tls().getSocketFactory().createSocket(plain, peer, backend.port(), true);
         SSLParameters parameters = secure.getSSLParameters();
-        if (backend.kind() == Backend.Kind.KUBELET) {
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        }
         client.askFor(parameters);
         secure.setSSLParameters(parameters);
         secure.startHandshake();
+        if (isKubelet) {
+            try { // A resumed session does not call the trust manager.
+                KubeletCertificate.requireNode(
+                        (X509Certificate) secure.getSession().getPeerCertificates()[0], peer);
+            } catch (CertificateException e) {
+                throw new SSLException(e.getMessage(), e);
+            }
+        }
         return secure;
+    }
+
+    /** Sends a request without an upgrade. Closing the response's body closes this connection. */
+    BackendResponse send(String method, Headers headers, InputStream body) throws IOException {
+        RequestHead request = new RequestHead(method, backend.pathAndQuery())
+                .header("Host", backend.authority())
+                .header("Connection", "close");
+        headers.forEach(request::header);
+        byte[] content = body.readNBytes(MAX_REQUEST_BYTES + 1);
+        if (content.length > MAX_REQUEST_BYTES) {
+            throw ApiException.badRequest(
+                    "the body of a request to a kubelet is limited to " + MAX_REQUEST_BYTES + " bytes");
+        }
+        request.header("Content-Length", Integer.toString(content.length)).writeTo(out);
+        out.write(content);
+        out.flush();
+        socket.setSoTimeout((int) RESPONSE_DEADLINE.toMillis());
+        ResponseHead head = ResponseHead.read(in);
+        if (head.status() < 200 || head.status() > 599) {
+            throw new IOException("unexpected HTTP status " + head.status());
+        }
+        socket.setSoTimeout(0); // a followed log may be idle for as long as its client waits
+        if (method.equals("HEAD") || head.status() == 204 || head.status() == 304) {
+            close();
+            return new BackendResponse(head.status(), head.headers(), InputStream.nullInputStream());
+        }
+        return new BackendResponse(head.status(), head.headers(), FramedBody.of(in, head.headers()));
     }
 
     /** @param headers the headers to forward, without those of the upgrade */
@@ -108,46 +148,7 @@ final class UpgradedConnection implements AutoCloseable {
 
     /** Reads the body of an error response. */
     byte[] readBody(ResponseHead head) throws IOException {
-        boolean isChunked = head.headers()
-                .first("Transfer-Encoding")
-                .filter(value -> value.toLowerCase(Locale.ROOT).contains("chunked"))
-                .isPresent();
-        if (isChunked) {
-            return readChunks();
-        }
-        int length =
-                head.headers().first("Content-Length").map(Integer::parseInt).orElse(ERROR_BYTES);
-        return in.readNBytes(Math.min(length, ERROR_BYTES));
-    }
-
-    private byte[] readChunks() throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        while (body.size() < ERROR_BYTES) {
-            StringBuilder size = new StringBuilder();
-            for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
-                if (size.length() == MAX_CHUNK_HEADER_BYTES) {
-                    throw new IOException("a chunk header is longer than " + MAX_CHUNK_HEADER_BYTES + " bytes");
-                }
-                size.append((char) next);
-            }
-            int length = chunkLength(size.toString().strip());
-            if (length == 0) {
-                break;
-            }
-            body.write(in.readNBytes(Math.min(length, ERROR_BYTES)));
-            in.readNBytes(2);
-        }
-        return body.toByteArray();
-    }
-
-    private static int chunkLength(String line) throws IOException {
-        int semicolon = line.indexOf(';');
-        String digits = semicolon < 0 ? line : line.substring(0, semicolon);
-        try {
-            return digits.isEmpty() ? 0 : Math.max(0, Integer.parseInt(digits, 16));
-        } catch (NumberFormatException e) {
-            throw new IOException("invalid chunk length: " + line, e);
-        }
+        return FramedBody.of(in, head.headers()).readNBytes(ERROR_BYTES);
     }
 
     /** Copies bytes in both directions until both end. A half-close is forwarded. */

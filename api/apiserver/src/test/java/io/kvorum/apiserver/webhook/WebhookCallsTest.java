@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
 @Timeout(60)
@@ -120,6 +122,20 @@ class WebhookCallsTest {
         assertThatThrownBy(() -> calls.ask(service(program.authorities()), QUESTION, SOON))
                 .hasMessageEndingWith("no endpoints available for service \"hook\"");
         assertThat(objects.lists()).as("slices are followed, not listed").isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localhost, 1", "127.0.0.1/a?, 1", "127.0.0.1, 70000"})
+    void endpointWithoutAValidIpAddressAndPortIsSkipped(String address, int port) {
+        objects.put(KnownResources.ENDPOINT_SLICES, """
+                {'metadata':{'name':'invalid','namespace':'web','labels':{'kubernetes.io/service-name':'hook'}},
+                 'ports':[{'port':%d}],'endpoints':[{'addresses':['%s']}]}""".formatted(port, address));
+        assertThatThrownBy(() -> calls.ask(service(program.authorities()), QUESTION, SOON))
+                .hasMessageContaining("no endpoints available");
+
+        runBehindTheService(program.port());
+
+        assertThat(calls.ask(service(program.authorities()), QUESTION, SOON)).isEqualTo(QUESTION);
     }
 
     @Test
