@@ -35,8 +35,8 @@ final class LocalRequest {
     }
 
     /** Returns the response before its body has been read. */
-    LocalCall.Response open(String path, String accept) throws IOException {
-        return http.call("GET", path, new Headers().add("User-Agent", program).add("Accept", accept), new byte[0]);
+    LocalCall.Response open(String method, String path, String accept) throws IOException {
+        return http.call(method, path, new Headers().add("User-Agent", program).add("Accept", accept), new byte[0]);
     }
 
     /**
@@ -73,7 +73,7 @@ final class LocalRequest {
                 .orElse(BACKOFF.after(failures));
     }
 
-    private static KubernetesClientException rejected(String request, int code, byte[] content) {
+    static KubernetesClientException rejected(String request, int code, byte[] content) {
         Status status;
         try {
             status = Json.read(content, 0, Status.class);

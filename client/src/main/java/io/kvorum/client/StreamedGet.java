@@ -31,7 +31,7 @@ public final class StreamedGet {
     static InputStream open(KubernetesClient client, String path, String accept) throws IOException {
         LocalRequest local = LocalRequest.of(client);
         if (local != null) {
-            LocalCall.Response response = local.open(path, accept);
+            LocalCall.Response response = local.open("GET", path, accept);
             return checked(path, response.status(), response.body());
         }
         HttpRequest.Builder request = RawRequest.request(client)

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.NodeProxyRequest;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.client.volume.VolumeAnnotations;
@@ -12,7 +13,6 @@ import io.kvorum.client.volume.VolumeMatch;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -32,12 +32,11 @@ final class NodeDirectories {
 
     /** @return true if the node can enforce the directory's size */
     boolean make(HelperPods.Target target) {
-        String request = path(target.node(), target.place()) + "&bytes=" + target.bytes();
         if (helperPods.isCustom(HelperPods.Script.SETUP)) {
             helperPods.setUp(target);
-            return resize(request);
+            return resize(target.node(), target.place(), target.bytes());
         }
-        return isLimited(client.raw(request, "PUT", Map.of()));
+        return isLimited(send("PUT", target.node(), target.place(), "&bytes=" + target.bytes()));
     }
 
     /**
@@ -48,7 +47,7 @@ final class NodeDirectories {
         if (helperPods.isCustom(HelperPods.Script.SETUP)) {
             helperPods.setUp(target);
         } else {
-            client.raw(path(target.node(), target.place()) + "&mounted=true", "PUT", Map.of());
+            send("PUT", target.node(), target.place(), "&mounted=true");
         }
     }
 
@@ -63,7 +62,7 @@ final class NodeDirectories {
             helperPods.tearDown(
                     new HelperPods.Target(volume.getMetadata().getName(), node, place, bytes, isOnShare), volume);
         } else {
-            client.raw(path(node, place), "DELETE", Map.of());
+            send("DELETE", node, place, "");
         }
     }
 
@@ -73,18 +72,23 @@ final class NodeDirectories {
      * @return true if the node can enforce it
      */
     boolean resize(String node, String path, long bytes) {
-        return resize(path(node, paths.placeOf(path)) + "&bytes=" + bytes);
+        return resize(node, paths.placeOf(path), bytes);
     }
 
-    private boolean resize(String request) {
+    private boolean resize(String node, VolumeDirectory place, long bytes) {
         try {
-            return isLimited(client.raw(request, "POST", Map.of()));
+            return isLimited(send("POST", node, place, "&bytes=" + bytes));
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_BAD_METHOD) { // an older kubelet without size limits
                 return false;
             }
             throw e;
         }
+    }
+
+    private String send(String method, String node, VolumeDirectory place, String parameters) {
+        paths.publishIfDefault(place.root());
+        return NodeProxyRequest.send(client, method, path(node, place) + parameters);
     }
 
     private static boolean isLimited(String answer) {

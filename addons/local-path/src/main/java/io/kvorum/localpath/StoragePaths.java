@@ -5,13 +5,13 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.volume.LocalPathConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
@@ -19,8 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The storage paths of each node, read from the user-editable ConfigMap. Thread-safe. */
 final class StoragePaths {
-    static final ObjectKey CONFIG = new ObjectKey("kube-system", "local-path-config");
-    private static final String FILE = "config.json";
+    static final ObjectKey CONFIG = LocalPathConfig.KEY;
     private static final String OTHER_NODES = "DEFAULT_PATH_FOR_NON_LISTED_NODES";
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -86,7 +85,7 @@ final class StoragePaths {
                 new VolumeDirectory(slash == 0 ? "/" : path.substring(0, slash), path.substring(slash + 1));
         return itself.isNamedAfterVolume()
                 ? itself
-                : Stream.concat(Stream.of(preset), directories(config()))
+                : Stream.concat(Stream.of(preset), listed().stream())
                         .filter(root -> path.startsWith(root + "/"))
                         .max(Comparator.comparingInt(String::length))
                         .map(root -> new VolumeDirectory(root, path.substring(root.length() + 1)))
@@ -95,21 +94,26 @@ final class StoragePaths {
                                         .formatted(path, CONFIG)));
     }
 
-    /** The storage paths of all nodes and classes. */
-    private static Stream<String> directories(JsonNode config) {
-        return config.isContainer()
-                ? config.values().stream().flatMap(StoragePaths::directories)
-                : Stream.of(config.asString(""))
-                        .filter(text -> text.startsWith("/") && text.length() > 1)
-                        .map(StoragePaths::absolute);
+    /** Records the default path in the ConfigMap if a request uses it, because kubelets accept only the paths in there. */
+    void publishIfDefault(String root) {
+        if (root.equals(preset) && !listed().contains(preset) && !api.createIfAbsent(first())) {
+            api.change(
+                    ConfigMap.class,
+                    CONFIG,
+                    live -> new ConfigMapBuilder(live)
+                            .editMetadata()
+                            .addToAnnotations(LocalPathConfig.DEFAULT_PATH, preset)
+                            .endMetadata()
+                            .build());
+        }
+    }
+
+    private List<String> listed() {
+        return api.find(ConfigMap.class, CONFIG).map(LocalPathConfig::paths).orElse(List.of());
     }
 
     private JsonNode config() {
-        return api.find(ConfigMap.class, CONFIG)
-                .flatMap(found -> Optional.ofNullable(found.getData()))
-                .flatMap(data -> Optional.ofNullable(data.get(FILE)))
-                .map(StoragePaths::parsed)
-                .orElseGet(JSON::createObjectNode);
+        return api.find(ConfigMap.class, CONFIG).map(LocalPathConfig::parse).orElseGet(JSON::createObjectNode);
     }
 
     /** The configuration for this class, or else the default one. */
@@ -130,15 +134,6 @@ final class StoragePaths {
                 .findFirst()
                 .map(Map.Entry::getValue)
                 .orElseGet(MissingNode::getInstance);
-    }
-
-    private static JsonNode parsed(String text) {
-        try {
-            return JSON.readTree(text);
-        } catch (JacksonException e) {
-            throw new IllegalStateException(
-                    "%s in the ConfigMap %s is not JSON: %s".formatted(FILE, CONFIG, e.getOriginalMessage()), e);
-        }
     }
 
     private static String absolute(String path) {
@@ -173,7 +168,7 @@ final class StoragePaths {
                 .withNamespace(CONFIG.namespace())
                 .withName(CONFIG.name())
                 .endMetadata()
-                .addToData(FILE, config.toPrettyString())
+                .addToData(LocalPathConfig.FILE, config.toPrettyString())
                 .build();
     }
 }

@@ -85,6 +85,10 @@ final class VolumeProvisioner {
         StorageClass storageClass = classOf(claim)
                 .orElseThrow(() ->
                         new IllegalStateException("the StorageClass does not exist, so the reclaim policy is unknown"));
+        // The claim's owner can write the annotations that name the provisioner and the node.
+        if (!LocalPathClass.PROVISIONER.equals(storageClass.getProvisioner())) {
+            throw new IllegalStateException("its provisioner is " + storageClass.getProvisioner());
+        }
         Optional<String> shared = paths.shared(storageClass);
         rejectWhatNoDirectoryCanGive(claim, shared.isPresent());
         Node node = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
@@ -94,6 +98,10 @@ final class VolumeProvisioner {
                         () -> new IllegalStateException(
                                 "no node is selected for the claim; use a StorageClass whose volumeBindingMode is WaitForFirstConsumer"));
         String on = node.getMetadata().getName();
+        if (shared.isEmpty()
+                && !VolumeMatch.isInTopology(storageClass, node.getMetadata().getLabels())) {
+            throw new IllegalStateException("its allowedTopologies do not include the node " + on);
+        }
         Optional<PathPattern> named = PathPattern.of(storageClass);
         String directory = named.map(pattern -> pattern.directory(name, claim))
                 .orElseGet(() -> directoryName(name, ObjectKey.of(claim)));

@@ -42,6 +42,9 @@ final class StorageCluster implements AutoCloseable {
     /** The number of upcoming requests that fail. */
     final AtomicInteger failures = new AtomicInteger();
 
+    /** The number of spaces that follow a kubelet's response. */
+    final AtomicInteger padding = new AtomicInteger();
+
     final KubernetesClient client = Clients.inProcess(this::answer, List.of());
     final ObjectApi api = new ObjectApi(client);
     private final Informers informers = new Informers(client);
@@ -105,7 +108,8 @@ final class StorageCluster implements AutoCloseable {
                                             exchange.method(),
                                             exchange.path(),
                                             exchange.query().first("in").orElse("")));
-            exchange.respond(200, "application/json", "{}".getBytes(StandardCharsets.UTF_8));
+            exchange.respond(
+                    200, "application/json", ("{}" + " ".repeat(padding.get())).getBytes(StandardCharsets.UTF_8));
         } else {
             server.handle(exchange);
         }

@@ -4,14 +4,18 @@ import static io.kvorum.client.Eventually.eventually;
 import static io.kvorum.localpath.StorageCluster.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.TopologySelectorLabelRequirement;
+import io.fabric8.kubernetes.api.model.TopologySelectorTerm;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.volume.VolumeAnnotations;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,6 +161,52 @@ class VolumeDirectoriesTest {
 
         cluster.awaitEvent("ProvisioningFailed", "is not a subdirectory of the storage path");
         assertThat(cluster.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rancher.io/local-path, box-a, ProvisioningSucceeded, on node a",
+        "rancher.io/local-path, box-b, ProvisioningFailed, allowedTopologies",
+        "example.com/other, box-a, ProvisioningFailed, its provisioner is example.com/other"
+    })
+    void aClaimsAnnotationsCannotOverrideItsClass(String provisioner, String host, String reason, String message) {
+        api.create(new StorageClassBuilder(LocalPathClass.make())
+                .editMetadata()
+                .withName("limited")
+                .endMetadata()
+                .withProvisioner(provisioner)
+                .withAllowedTopologies(new TopologySelectorTerm(
+                        List.of(new TopologySelectorLabelRequirement("kubernetes.io/hostname", List.of(host)))))
+                .build());
+        PersistentVolumeClaim claim = claim("data", "ReadWriteOnce");
+        claim.getSpec().setStorageClassName("limited");
+
+        api.create(claim);
+
+        cluster.awaitEvent(reason, message);
+        assertThat(cluster.asked.isEmpty()).isEqualTo(reason.equals("ProvisioningFailed"));
+    }
+
+    @Test
+    void anUnlistedDefaultPathIsPublishedForKubelets() {
+        cluster.configure("{'nodePathMap':[]}");
+
+        cluster.volumeOf(api.create(claim("data", "ReadWriteOnce")));
+
+        assertThat(api.find(ConfigMap.class, StoragePaths.CONFIG)
+                        .orElseThrow()
+                        .getMetadata()
+                        .getAnnotations())
+                .containsEntry("kvorum.io/default-storage-path", "/data/volumes");
+    }
+
+    @Test
+    void anOversizedResponseOfAKubeletFailsItsClaim() {
+        cluster.padding.set(1 << 20);
+
+        api.create(claim("data", "ReadWriteOnce"));
+
+        cluster.awaitEvent("ProvisioningFailed", "the response is longer than");
     }
 
     private void patterned(String pattern) {

@@ -7,12 +7,14 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.TopologySelectorTerm;
 import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.objects.NodeSelectors;
 import java.math.BigDecimal;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -150,5 +152,24 @@ public final class VolumeMatch {
     private static BigDecimal bytes(@Nullable Map<String, Quantity> amounts) {
         Quantity amount = amounts == null ? null : amounts.get(STORAGE);
         return amount == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(amount);
+    }
+
+    /** Returns true if the class's allowedTopologies include a node with these labels. */
+    public static boolean isInTopology(StorageClass storageClass, Map<String, String> labels) {
+        List<TopologySelectorTerm> terms = storageClass.getAllowedTopologies();
+        if (terms == null || terms.isEmpty()) {
+            return true;
+        }
+        for (TopologySelectorTerm term : terms) {
+            boolean matches = true;
+            for (var requirement : term.getMatchLabelExpressions()) {
+                String value = labels.get(requirement.getKey());
+                matches &= value != null && requirement.getValues().contains(value);
+            }
+            if (matches) {
+                return true;
+            }
+        }
+        return false;
     }
 }

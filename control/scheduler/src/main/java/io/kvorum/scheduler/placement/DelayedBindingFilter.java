@@ -1,7 +1,6 @@
 package io.kvorum.scheduler.placement;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.TopologySelectorTerm;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.client.volume.VolumeMatch;
@@ -70,7 +69,8 @@ final class DelayedBindingFilter implements Filters.Filter {
             taken.add(free.name());
             return List.of();
         }
-        if (!VolumeMatch.hasProvisioner(claim.storageClass) || !isAllowed(claim.storageClass, node)) {
+        if (!VolumeMatch.hasProvisioner(claim.storageClass)
+                || !VolumeMatch.isInTopology(claim.storageClass, node.labels())) {
             return NONE_FOUND;
         }
         return volumes.storage().isEnough(claim.need.bytes(), claim.storageClass, node) ? List.of() : NO_STORAGE;
@@ -88,23 +88,5 @@ final class DelayedBindingFilter implements Filters.Filter {
             }
         }
         return best;
-    }
-
-    private static boolean isAllowed(StorageClass storageClass, NodeInfo node) {
-        List<TopologySelectorTerm> terms = storageClass.getAllowedTopologies();
-        if (terms == null || terms.isEmpty()) {
-            return true;
-        }
-        for (TopologySelectorTerm term : terms) {
-            boolean matches = true;
-            for (var requirement : term.getMatchLabelExpressions()) {
-                String value = node.labels().get(requirement.getKey());
-                matches &= value != null && requirement.getValues().contains(value);
-            }
-            if (matches) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -1,9 +1,12 @@
 package io.kvorum.kubelet.server;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.volume.LocalPathConfig;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.AttachRequest;
@@ -31,6 +34,7 @@ import io.kvorum.kubelet.server.metrics.VolumeMetrics;
 import io.kvorum.kubelet.volume.BlockingFileOperations;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.LocalPathDirectory;
+import io.kvorum.kubelet.volume.LocalPathRoots;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -62,6 +66,7 @@ public final class KubeletEndpoint implements Endpoint {
     private final Supplier<List<Pod>> pods;
     private final KubernetesClient client;
     private final CgroupDriver cgroupDriver;
+    private final LocalPathRoots storagePaths;
     private final KubeletAuth callers;
     private final HealthEndpoint health;
     private final InstantSource clock;
@@ -99,6 +104,8 @@ public final class KubeletEndpoint implements Endpoint {
         this.operationMetrics = new OperationMetrics(facts.meters(), config.monitoring(), clock);
         this.componentMetrics = new ComponentMetrics(config.identity().productVersion(), client);
         this.cgroupDriver = facts.cgroupDriver();
+        this.storagePaths = new LocalPathRoots(
+                config.paths().localVolumes(), () -> new ObjectApi(client).find(ConfigMap.class, LocalPathConfig.KEY));
         this.pods = facts.pods();
         this.health = facts.health();
         this.client = client;
@@ -178,6 +185,7 @@ public final class KubeletEndpoint implements Endpoint {
                         root, exchange.query().first("folder").orElse("")))
                 .orElseGet(
                         () -> LocalPathDirectory.of(exchange.query().first("in").orElse(""), path.getLast()));
+        storagePaths.require(folder, exchange.method().equals("PUT"));
         boolean isOnShare = exchange.query().first("mounted").isPresent();
         long bytes = exchange.query().first("bytes").map(Long::parseLong).orElse(0L);
         String work = exchange.method() + " " + folder.path() + " " + bytes;

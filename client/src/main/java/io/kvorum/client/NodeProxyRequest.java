@@ -1,0 +1,59 @@
+package io.kvorum.client;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.http.LocalCall;
+import io.kvorum.model.task.Threads;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Sends a request to a kubelet through the API server in this process. The kubelet is not trusted, so the response has a size limit
+ * and a deadline, and neither redirects nor Retry-After are followed. Stateless.
+ */
+public final class NodeProxyRequest {
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final int MAX_BYTES = 16 << 10;
+
+    private NodeProxyRequest() {}
+
+    /** @throws KubernetesClientException unless the response is complete and has the status 200 */
+    public static String send(KubernetesClient client, String method, String path) {
+        LocalRequest local = Objects.requireNonNull(LocalRequest.of(client), "the client must be in-process");
+        FutureTask<String> response = new FutureTask<>(() -> read(local, method, path));
+        Threads.start("node-proxy-request", response);
+        try {
+            return response.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new KubernetesClientException("interrupted during %s %s".formatted(method, path), e);
+        } catch (TimeoutException e) {
+            throw new KubernetesClientException("%s %s timed out".formatted(method, path), e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof KubernetesClientException rejected
+                    ? rejected
+                    : new KubernetesClientException("%s %s failed: %s".formatted(method, path, e.getMessage()), e);
+        } finally {
+            response.cancel(true);
+        }
+    }
+
+    private static String read(LocalRequest local, String method, String path) throws IOException {
+        try (LocalCall.Response response = local.open(method, path, "*/*")) {
+            byte[] body = response.body().readNBytes(MAX_BYTES + 1);
+            if (body.length > MAX_BYTES) {
+                throw new IOException("the response is longer than %d bytes".formatted(MAX_BYTES));
+            }
+            if (response.status() != 200) {
+                throw LocalRequest.rejected(method + " " + path, response.status(), body);
+            }
+            return new String(body, StandardCharsets.UTF_8);
+        }
+    }
+}

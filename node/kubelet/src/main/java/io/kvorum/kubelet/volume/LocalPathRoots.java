@@ -1,0 +1,52 @@
+package io.kvorum.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.volume.LocalPathConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * The storage paths in which this kubelet manages volume directories. Thread-safe.
+ *
+ * @param standard the storage path in the data directory, which needs no configuration
+ * @param config reads the provisioner's ConfigMap from the API server
+ */
+public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config) {
+    /** Matches {@code pvc-UID_NAMESPACE_CLAIM}, the name that only the provisioner gives to directories. */
+    private static final Pattern PROVISIONED =
+            Pattern.compile("pvc-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}_[a-z0-9-]+_[a-z0-9.-]+");
+
+    /**
+     * Checks that the directory's root is a storage path. A provisioned volume can also be resized and deleted after its path was
+     * removed from the ConfigMap.
+     *
+     * @throws IllegalArgumentException if the directory is not allowed
+     * @throws IOException if the ConfigMap cannot be read
+     */
+    public void require(LocalPathDirectory directory, boolean isNew) throws IOException {
+        Path root = directory.root();
+        boolean isProvisioned = !isNew
+                && PROVISIONED
+                        .matcher(root.relativize(directory.path()).toString())
+                        .matches();
+        if (!isProvisioned && !root.equals(standard) && !isConfigured(root)) {
+            throw new IllegalArgumentException(
+                    "%s is not a storage path; add it to the ConfigMap %s".formatted(root, LocalPathConfig.KEY));
+        }
+    }
+
+    private boolean isConfigured(Path root) throws IOException {
+        try {
+            return config.get().stream()
+                    .flatMap(found -> LocalPathConfig.paths(found).stream())
+                    .map(Path::of)
+                    .anyMatch(root::equals);
+        } catch (KubernetesClientException | IllegalStateException e) {
+            throw new IOException("failed to read the storage paths: " + e.getMessage(), e);
+        }
+    }
+}
