@@ -25,6 +25,7 @@ import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.csi.CsiPluginHandler;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
 import io.kvorum.kubelet.csi.PluginRegistry;
+import io.kvorum.kubelet.desired.PodSource;
 import io.kvorum.kubelet.eviction.EphemeralStorageEviction;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.RuntimeImageVolumes;
@@ -184,7 +185,7 @@ final class PodRuntime implements AutoCloseable {
 
     private void onPodChange(@Nullable Pod before, @Nullable Pod after) {
         if (after != null && !StaticPods.isMirror(after)) {
-            setPod(after);
+            setPod(PodSource.fromApi(after));
         } else if (after == null && before != null) {
             deletePod(before);
         }

@@ -1,15 +1,32 @@
 package io.kvorum.kubelet.desired;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.List;
 import java.util.Map;
 
 /** Distinguishes static pods from pods of the API server. Pure. */
 public final class PodSource {
+    private static final String SOURCE = "kubernetes.io/config.source";
+    private static final List<String> KUBELET_ANNOTATIONS =
+            List.of(SOURCE, "kubernetes.io/config.hash", "kubernetes.io/config.seen");
+
     private PodSource() {}
 
-    /** True for a static pod and for its mirror pod. */
+    /** Returns a pod of the API server without the annotations that only the kubelet may set. */
+    public static Pod fromApi(Pod pod) {
+        Map<String, String> annotations = pod.getMetadata().getAnnotations();
+        if (annotations == null || KUBELET_ANNOTATIONS.stream().noneMatch(annotations::containsKey)) {
+            return pod;
+        }
+        var metadata = new PodBuilder(pod).editMetadata();
+        KUBELET_ANNOTATIONS.forEach(metadata::removeFromAnnotations);
+        return metadata.endMetadata().build();
+    }
+
+    /** Returns true for a static pod. A pod of the API server must have passed {@link #fromApi}. */
     public static boolean isFile(Pod pod) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
-        return annotations != null && "file".equals(annotations.get("kubernetes.io/config.source"));
+        return annotations != null && "file".equals(annotations.get(SOURCE));
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.manifest;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.model.Sha256;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -64,6 +65,7 @@ final class StaticPod {
 
     static boolean isMirrorOf(Pod mirror, Pod pod) {
         return annotation(mirror, MIRROR).equals(annotation(pod, HASH))
+                && ObjectKey.of(mirror).equals(ObjectKey.of(pod))
                 && mirror.getMetadata().getDeletionTimestamp() == null;
     }
 

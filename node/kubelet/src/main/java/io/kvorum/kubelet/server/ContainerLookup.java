@@ -6,7 +6,7 @@ import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.cri.runtime.PodSandboxState;
-import io.kvorum.kubelet.desired.PodSource;
+import io.kvorum.kubelet.manifest.StaticPods;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +50,7 @@ final class ContainerLookup {
         pods.stream()
                 .filter(pod -> pod.getMetadata().getName().equals(name)
                         && pod.getMetadata().getNamespace().equals(namespace)
-                        && !PodSource.isFile(pod))
+                        && !StaticPods.isMirror(pod))
                 .findFirst()
                 .ifPresent(
                         pod -> labels.put(PodLabels.POD_UID, pod.getMetadata().getUid()));

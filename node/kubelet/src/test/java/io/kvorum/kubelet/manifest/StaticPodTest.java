@@ -62,4 +62,17 @@ class StaticPodTest {
         assertThatThrownBy(() -> StaticPod.of(new Pod(), "web.yaml", "v1", "n1", NOW))
                 .isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void aPodOfAnotherNamespaceIsNoMirrorPodDespiteTheHash() {
+        Pod pod = StaticPod.of(WRITTEN, "web.yaml", "v1", "n1", NOW);
+        Pod other = new PodBuilder(pod)
+                .editMetadata()
+                .withNamespace("shop")
+                .addToAnnotations(StaticPod.MIRROR, pod.getMetadata().getUid())
+                .endMetadata()
+                .build();
+
+        assertThat(StaticPod.isMirrorOf(other, pod)).isFalse();
+    }
 }

@@ -19,8 +19,15 @@ class ContainerLookupTest {
 
     @Test
     void containersOfAMirrorPodAreSelectedByName() {
-        pod.getMetadata().setAnnotations(Map.of("kubernetes.io/config.source", "file"));
+        pod.getMetadata().setAnnotations(Map.of("kubernetes.io/config.mirror", "abc"));
 
         assertThat(ContainerLookup.labels(List.of(pod), "shop", "till")).doesNotContainKey(PodLabels.POD_UID);
+    }
+
+    @Test
+    void theSourceAnnotationDoesNotMakeAMirrorPod() {
+        pod.getMetadata().setAnnotations(Map.of("kubernetes.io/config.source", "file"));
+
+        assertThat(ContainerLookup.labels(List.of(pod), "shop", "till")).containsKey(PodLabels.POD_UID);
     }
 }

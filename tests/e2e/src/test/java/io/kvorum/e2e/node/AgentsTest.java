@@ -244,6 +244,77 @@ class AgentsTest {
     }
 
     @Test
+    @Order(6)
+    void anAnnotationDoesNotSkipTheKubeletsAdmission() {
+        server.apply("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: large, annotations: {kubernetes.io/config.source: file}}
+                spec:
+                  nodeName: h2
+                  containers: [{name: main, image: nginx, resources: {requests: {cpu: 4000}}}]
+                """);
+
+        server.kubectl("wait", "--for=jsonpath={.status.reason}=OutOfcpu", "pod/large", "--timeout=40s");
+        server.kubectl("delete", "pod", "large");
+    }
+
+    @Test
+    @Order(6)
+    void aKubeletDeletesOnlyInConfiguredStoragePaths() {
+        lab.exec("h2", SOON, "mkdir", "-p", "/var/lib/shop/data").expectSuccess();
+        String request = "/api/v1/nodes/h2/proxy/localVolumes/named?root=/var/lib/shop&folder=data";
+
+        assertThat(server.tryKubectl("delete", "--raw", request).expectFailure())
+                .contains("BadRequest");
+        lab.exec("h2", SOON, "test", "-e", "/var/lib/shop/data").expectSuccess();
+
+        server.kubectl("patch", "-n", "kube-system", "configmap", "local-path-config", "-p", """
+                data: {config.json: '{"nodePathMap": [{"node": "h2", "paths": ["/var/lib/shop/"]}]}'}""");
+        server.kubectl("delete", "--raw", request);
+        lab.exec("h2", SOON, "test", "-e", "/var/lib/shop/data").expectFailure();
+    }
+
+    /** The script reports that the lab's node was not installed by install.sh, which shows that it found that node. */
+    @Test
+    @Order(6)
+    void anUpgradeUsesTheBundledScriptAndIgnoresARootContainerThatResemblesTheNode() {
+        // The script reads /proc in alphabetical order, so give the container a PID that comes early.
+        lab.exec("h2", SOON, "sh", "-ec", """
+                echo 10000 >/proc/sys/kernel/ns_last_pid
+                /run/k3s/bin/ctr -a /run/k3s/containerd/containerd.sock -n k8s.io images tag \\
+                  docker.io/library/nginx:latest docker.io/rancher/k3s-upgrade:v1
+                """).expectSuccess();
+        server.apply("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: plan}
+                spec:
+                  nodeName: h2
+                  hostPID: true
+                  restartPolicy: Never
+                  terminationGracePeriodSeconds: 0
+                  volumes: [{name: host, hostPath: {path: /}}]
+                  initContainers:
+                  - name: lookalike
+                    image: nginx
+                    restartPolicy: Always
+                    command: [sh, -c, 'sleep 600; true', io.kvorum.cli.Main]
+                    env: [{name: KVORUM_ARGUMENTS, value: server}, {name: KVORUM_SELF, value: /bin/false}]
+                  containers:
+                  - name: upgrade
+                    image: rancher/k3s-upgrade:v1
+                    env: [{name: SYSTEM_UPGRADE_NODE_NAME, value: h2}]
+                    securityContext: {privileged: true}
+                    volumeMounts: [{name: host, mountPath: /host}]
+                """);
+
+        server.kubectl("wait", "--for=jsonpath={.status.phase}=Failed", "pod/plan", "--timeout=50s");
+        assertThat(server.kubectl("logs", "plan", "-c", "upgrade")).contains("was not installed by install.sh");
+        server.kubectl("delete", "pod", "plan");
+    }
+
+    @Test
     @Order(7)
     void killingAndRestartingAnAgentDoesNotDisruptPods() {
         String before = containers();

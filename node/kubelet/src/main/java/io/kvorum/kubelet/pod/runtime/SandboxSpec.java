@@ -24,13 +24,20 @@ import io.kvorum.kubelet.pod.state.PodPhase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the CRI configuration of a pod's sandbox. Pure. */
 public final class SandboxSpec {
     private static final int LONGEST_HOSTNAME = 64;
+
+    /** Matches the keys with which the kubelet and containerd identify and manage a sandbox. */
+    private static final Pattern RESERVED = Pattern.compile(
+            "^(io\\.kubernetes\\.(pod\\.|container\\.|cri\\.(sandbox|container|image)-)|io\\.cri-containerd|containerd\\.io/)");
 
     private final Pod pod;
     private final PodSpec spec;
@@ -55,17 +62,19 @@ public final class SandboxSpec {
                 .putAnnotations("kubernetes.io/config.source", "api")
                 .setLinux(linux());
         // Some runtimes and network plugins are configured by pod annotations.
-        if (pod.getMetadata().getAnnotations() != null) {
-            config.putAllAnnotations(pod.getMetadata().getAnnotations());
-        }
-        if (pod.getMetadata().getLabels() != null) {
-            pod.getMetadata().getLabels().forEach((key, value) -> config.putLabels(key, value));
-        }
-        config.putAllLabels(PodLabels.of(ref)); // last, so that the pod's own labels cannot replace them
+        config.putAllAnnotations(withoutReserved(pod.getMetadata().getAnnotations()));
+        config.putAllLabels(withoutReserved(pod.getMetadata().getLabels()));
+        config.putAllLabels(PodLabels.of(ref));
         if (!hostNetwork()) {
             config.addAllPortMappings(ports());
         }
         return config.build();
+    }
+
+    private static Map<String, String> withoutReserved(@Nullable Map<String, String> entries) {
+        Map<String, String> passed = new TreeMap<>(entries == null ? Map.of() : entries);
+        passed.keySet().removeIf(RESERVED.asPredicate());
+        return passed;
     }
 
     public Path logDirectory(NodePaths paths) {

@@ -61,4 +61,31 @@ class SandboxSpecTest {
         assertThat(config().getHostname()).isEqualTo("till.shop.example");
         assertThat(new SandboxSpec(pod).domainName("cluster.local")).isEmpty();
     }
+
+    @Test
+    void aPodCannotSetTheKeysOfTheKubeletOrOfContainerd() {
+        Map<String, String> entries = Map.of(
+                "app",
+                "x",
+                "io.kubernetes.pod.uid",
+                "x",
+                "io.kubernetes.container.name",
+                "x",
+                "io.kubernetes.cri.sandbox-id",
+                "x",
+                "io.cri-containerd.kind",
+                "x",
+                "containerd.io/restart.status",
+                "x",
+                "io.kubernetes.cri.untrusted-workload",
+                "x");
+        pod.getMetadata().setLabels(entries);
+        pod.getMetadata().setAnnotations(entries);
+
+        for (Map<String, String> passed : List.of(config().getLabelsMap(), config().getAnnotationsMap())) {
+            assertThat(passed.keySet())
+                    .filteredOn(key -> "x".equals(passed.get(key)))
+                    .containsOnly("app", "io.kubernetes.cri.untrusted-workload");
+        }
+    }
 }
