@@ -9,12 +9,15 @@ import io.kvorum.apimachinery.trust.TrustEntry;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,24 +103,28 @@ class BystanderTest {
         tenant.post(TENANT + "/pods", TenantObjects.lookalike()).json();
         site.awaitPod("tenant");
 
+        // The system-upgrade-controller runs this step without privileges, unless the Plan sets them.
+        String container = """
+                {'name':'privileged-%1$s','image':'rancher/k3s-upgrade:v1','args':['prepare','server-plan'],'securityContext':{'privileged':%1$s},
+                 'env':[{'name':'SYSTEM_UPGRADE_NODE_NAME','value':'h1'}],'volumeMounts':[{'name':'host','mountPath':'/host'}]}""";
         admin.post(SYSTEM_PODS, json("""
-                {'metadata':{'name':'plan'},'spec':{'nodeName':'h1','hostPID':true,'restartPolicy':'Never',
-                 'volumes':[{'name':'host','hostPath':{'path':'/'}}],
-                 'containers':[{'name':'upgrade','image':'rancher/k3s-upgrade:v1','args':['prepare','server-plan'],'securityContext':{'privileged':true},
-                  'env':[{'name':'SYSTEM_UPGRADE_NODE_NAME','value':'h1'}],'volumeMounts':[{'name':'host','mountPath':'/host'}]}]}}""")).json();
-        Await.until(
-                "the first output of the upgrade",
-                LIMIT,
-                () -> {
-                    var log = admin.get(SYSTEM_PODS + "/plan/log");
-                    return log.isAccepted() && !log.text().isBlank();
-                },
-                () -> admin.get(SYSTEM_PODS + "/plan").text());
-        System.out.println(admin.get(SYSTEM_PODS + "/plan/log").text());
+                {'metadata':{'name':'plan'},'spec':{'nodeName':'h1','hostPID':true,'hostNetwork':true,'restartPolicy':'Never',
+                 'volumes':[{'name':'host','hostPath':{'path':'/'}}],'containers':[%s,%s]}}""".formatted(container.formatted(true), container.formatted(false))))
+                .json();
+        Path marker = lab.path("h1", "/run/ran");
+        for (String name : List.of("privileged-true", "privileged-false")) {
+            Supplier<String> log =
+                    () -> admin.get(SYSTEM_PODS + "/plan/log?container=" + name).text();
+            Await.until(
+                    "the request for the Plan",
+                    LIMIT,
+                    () -> Files.exists(marker) || log.get().contains("resource type \"plans\""),
+                    log);
+        }
         admin.remove(SYSTEM_PODS + "/plan");
         admin.remove(TENANT + "/pods/lookalike");
 
-        assertThat(lab.path("h1", "/run/ran")).doesNotExist();
+        assertThat(marker).doesNotExist();
     }
 
     @Test
