@@ -146,6 +146,34 @@ class AgentsTest {
 
     @Test
     @Order(3)
+    void aLoadBalancerIsReachedAtAgentsWithoutRulesOnOtherNodes() {
+        server.kubectl(
+                "expose", "service", "web", "--name=front", "--type=LoadBalancer", "--port=8088", "--target-port=80");
+        for (String host : List.of("h1", "h2", "h3")) {
+            Await.until(
+                    "a response from " + host,
+                    SOON,
+                    () -> server.tryKubectl(
+                                            "exec",
+                                            "asker",
+                                            "--",
+                                            "curl",
+                                            "-sf",
+                                            "--max-time",
+                                            "2",
+                                            lab.address(host) + ":8088")
+                                    .exitCode()
+                            == 0);
+        }
+        assertThat(lab.exec("h2", SOON, "nft", "list", "map", "ip", "kvorum-services", "addresses")
+                        .expectSuccess())
+                .contains(lab.address("h2") + " ")
+                .doesNotContain(lab.address("h3") + " ");
+        server.kubectl("delete", "service", "front");
+    }
+
+    @Test
+    @Order(3)
     void servicesAndDnsWorkOnEveryNode() {
         for (int i = 0; i < 10; i++) {
             assertThat(ask("http://web.default.svc.cluster.local/")).contains("Welcome to nginx!");
