@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.kvorum.client.Json;
+import io.kvorum.client.objects.TrustedPlacement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -66,7 +67,8 @@ final class ChartJob {
         return "helm-" + chart.name();
     }
 
-    Job of(Chart chart, Secret values, String hash) {
+    /** @param isRestricted true if the Job must run on a trusted node */
+    Job of(Chart chart, Secret values, String hash, boolean isRestricted) {
         ObjectNode job = template();
         ObjectNode metadata = job.withObject("/metadata");
         metadata.put("namespace", chart.key().namespace()).put("name", name(chart));
@@ -97,6 +99,9 @@ final class ChartJob {
         }
         if (chart.is("bootstrap")) {
             runBeforeThePodNetwork(pod);
+        }
+        if (isRestricted) {
+            TrustedPlacement.restrict(pod);
         }
         return Json.read(job.toString(), Job.class);
     }

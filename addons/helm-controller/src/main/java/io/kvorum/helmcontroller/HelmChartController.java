@@ -12,6 +12,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
 import java.io.IOException;
@@ -28,7 +29,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The Helm controller: runs a Job to install, upgrade or uninstall the release of each HelmChart. One instance per leader term. Reads
- * HelmCharts, HelmChartConfigs, Secrets and Jobs; writes the Jobs, their inputs, and the status of HelmCharts.
+ * HelmCharts, HelmChartConfigs, Secrets, Jobs and the inputs of {@link JobPlacement}; writes the Jobs, their inputs, and the status of
+ * HelmCharts.
  */
 public final class HelmChartController implements AutoCloseable {
     /** The controller's name in the log. */
@@ -46,6 +48,7 @@ public final class HelmChartController implements AutoCloseable {
     private final InstantSource clock;
     private final ChartJob jobs;
     private final ChartAccess access;
+    private final JobPlacement placement;
     private final EventRecorder events;
     /** Separate informers for kinds that may not exist yet, so that no other controller waits for them. */
     private final Informers own;
@@ -54,18 +57,23 @@ public final class HelmChartController implements AutoCloseable {
     private final Informer<HelmChartConfig> configs;
     private final ControlLoop loop;
 
-    /** @param host the leading server, for events */
     public HelmChartController(
-            KubernetesClient client, Informers informers, HelmSettings settings, String host, InstantSource clock) {
+            KubernetesClient client,
+            Informers informers,
+            HelmSettings settings,
+            TrustedPlacement.Leader leader,
+            InstantSource clock) {
         this.api = new ObjectApi(client);
         this.clock = clock;
         this.jobs = new ChartJob(settings);
         this.access = new ChartAccess(api);
-        this.events = new EventRecorder(api, NAME, host, clock);
+        this.events = new EventRecorder(api, NAME, leader.name(), clock);
         this.loop = new ControlLoop(NAME, 2, this::reconcile);
         this.own = new Informers(client);
         this.charts = own.of(HelmChart.class).onChange(this::look);
         this.configs = own.of(HelmChartConfig.class).onChange(this::look);
+        this.placement = new JobPlacement(
+                api, informers, leader, () -> charts.all().forEach(chart -> loop.enqueue(ObjectKey.of(chart))));
         informers
                 .of(Job.class)
                 .onChange((before, after) -> Stream.of(Optional.ofNullable(after), Optional.ofNullable(before))
@@ -107,7 +115,7 @@ public final class HelmChartController implements AutoCloseable {
     }
 
     private Result reconcile(ObjectKey key) {
-        if (!charts.isListed() || !configs.isListed()) {
+        if (!charts.isListed() || !configs.isListed() || !placement.isListed()) {
             return Result.again(SOON);
         }
         Optional<HelmChart> found = api.find(HelmChart.class, key);
@@ -150,6 +158,9 @@ public final class HelmChartController implements AutoCloseable {
         Optional<Job> job = api.find(Job.class, new ObjectKey(chart.key().namespace(), ChartJob.name(chart)));
         if (job.isPresent()) {
             boolean isFailed = isTrue(job.get(), "Failed");
+            if (isFinished(job.get())) {
+                placement.deleteUntrustedPods(job.get());
+            }
             String installed = Optional.ofNullable(job.get().getMetadata().getAnnotations())
                     .map(annotations -> annotations.get(ChartJob.HASH))
                     .orElse("");
@@ -159,7 +170,9 @@ public final class HelmChartController implements AutoCloseable {
                         Job.class,
                         ObjectKey.of(job.get()),
                         "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(ChartJob.HASH, hash));
-            } else if (!installed.equals(hash) || (isFailed && isTriedAgain(chart, job.get()))) {
+            } else if (!installed.equals(hash)
+                    || isMisplaced(job.get())
+                    || (isFailed && isTriedAgain(chart, job.get()))) {
                 // two Helm processes would conflict
                 api.delete(job.get(), ObjectApi.Dependents.FOREGROUND);
                 return Result.again(SOON);
@@ -192,7 +205,7 @@ public final class HelmChartController implements AutoCloseable {
         access.grant(chart);
         access.replace(values);
         access.replace(ChartValues.content(chart));
-        api.create(jobs.of(chart, values, hash));
+        api.create(jobs.of(chart, values, hash, placement.isRestricted()));
     }
 
     private Result uninstall(Chart chart, HelmChart object) {
@@ -204,6 +217,10 @@ public final class HelmChartController implements AutoCloseable {
         if (job.isPresent()) {
             if (isTrue(job.get(), "Complete")) {
                 letGo(chart);
+            } else if (isFinished(job.get())) {
+                placement.deleteUntrustedPods(job.get());
+            } else if (isMisplaced(job.get())) {
+                api.delete(job.get(), ObjectApi.Dependents.FOREGROUND);
             }
             return Result.done();
         }
@@ -229,6 +246,14 @@ public final class HelmChartController implements AutoCloseable {
     private void letGo(Chart chart) {
         access.revoke(chart);
         api.mergePatch(HelmChart.class, chart.key(), chart.release());
+    }
+
+    private boolean isMisplaced(Job job) {
+        return !isFinished(job) && placement.isOutdated(job);
+    }
+
+    private static boolean isFinished(Job job) {
+        return isTrue(job, "Complete") || isTrue(job, "Failed");
     }
 
     private static boolean isTrue(Job job, String condition) {

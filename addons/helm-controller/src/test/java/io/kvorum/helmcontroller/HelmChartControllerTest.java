@@ -7,7 +7,9 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
@@ -24,6 +26,7 @@ import io.kvorum.client.MemoryApi;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.TrustedPlacement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,7 +55,7 @@ class HelmChartControllerTest {
             informers,
             new HelmSettings(
                     "helm:1", 6443, "{\"limits\":{\"cpu\":\"1\"}}", Map.of("HTTPS_PROXY", "http://proxy:3128")),
-            "test",
+            new TrustedPlacement.Leader("test", true),
             () -> now);
 
     @BeforeEach
@@ -149,6 +152,62 @@ class HelmChartControllerTest {
 
     private JsonNode status() {
         return Json.of(api.find(HelmChart.class, SHOP).orElseThrow()).path("status");
+    }
+
+    @Test
+    void aPendingJobFollowsThePlacement() {
+        chart("chart: shop");
+        assertThat(isRestricted(installation())).isFalse();
+
+        restrictPlacement();
+        eventually(() -> assertThat(isRestricted(job(INSTALL))).isTrue());
+
+        createServer("{key: dedicated, effect: NoSchedule}");
+        eventually(() -> assertThat(isRestricted(job(INSTALL))).isFalse());
+    }
+
+    @Test
+    void finishedPodsAreDeletedFromUntrustedNodesWithoutRunningHelmAgain() {
+        createServer("");
+        chart("chart: shop");
+        String uid = installation().getMetadata().getUid();
+        for (String node : List.of("test", "agent")) {
+            api.create(Json.read("""
+                    metadata:
+                      name: %1$s
+                      namespace: kube-system
+                      ownerReferences: [{apiVersion: batch/v1, kind: Job, name: helm-install-shop, uid: "%2$s", controller: true}]
+                    spec: {nodeName: %1$s}
+                    """.formatted(node, uid), Pod.class));
+        }
+        eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(2));
+        eventually(() -> assertThat(informers.of(Node.class).all()).hasSize(1));
+        end(INSTALL, "Complete");
+
+        restrictPlacement();
+
+        eventually(() -> assertThat(informers.of(Pod.class).all())
+                .map(pod -> pod.getSpec().getNodeName())
+                .containsExactly("test"));
+        assertThat(job(INSTALL).getMetadata().getUid()).isEqualTo(uid);
+    }
+
+    private static boolean isRestricted(Job job) {
+        return TrustedPlacement.isRestricted(job.getSpec().getTemplate().getSpec());
+    }
+
+    private void restrictPlacement() {
+        api.mergePatch(
+                Namespace.class,
+                TrustedPlacement.NAMESPACE,
+                "{\"metadata\":{\"annotations\":{\"kvorum.io/trusted-placement\":\"true\"}}}");
+    }
+
+    private void createServer(String taints) {
+        api.create(Json.read(
+                "metadata: {name: test, labels: {node-role.kubernetes.io/control-plane: 'true'}}\nspec: {taints: [%s]}"
+                        .formatted(taints),
+                Node.class));
     }
 
     @Test

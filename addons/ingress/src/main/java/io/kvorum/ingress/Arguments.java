@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Traefik's command line, whose option names ignore case. Not thread-safe. */
@@ -115,6 +116,29 @@ final class Arguments {
                 .filter(isKnown.negate())
                 .map(argument -> list.name() + " --" + argument.name())
                 .toList();
+    }
+
+    /** Returns the names directly below a top-level section. */
+    List<String> children(String section) {
+        return arguments.stream()
+                .filter(argument -> argument.isAtOrBelow(section))
+                .flatMap(argument ->
+                        Stream.of(argument.name().split("\\.")).skip(1).limit(1))
+                .distinct()
+                .toList();
+    }
+
+    /** Renames an entry point in its own options and in those that refer to it. */
+    void renameEntryPoint(String from, String to) {
+        String section = "entryPoints." + from;
+        arguments.replaceAll(argument -> {
+            if (argument.isAtOrBelow(section)) {
+                return new Argument(
+                        "entryPoints." + to + argument.name().substring(section.length()), argument.value());
+            }
+            boolean isReference = argument.name().toLowerCase(Locale.ROOT).endsWith(".entrypoint");
+            return isReference && argument.value().equals(from) ? new Argument(argument.name(), to) : argument;
+        });
     }
 
     Optional<String> value(String name) {

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
  * One entry of {@code ports}: a listener of Traefik, a port of its container, and possibly a port of its Service. Not thread-safe.
  */
 final class EntryPoint {
-    /** The name of the entry point that serves the probes and the dashboard. */
+    /** The name of the entry point that serves {@code /ping} and the dashboard. */
     static final String INTERNAL = "traefik";
 
     private static final ObjectNode DEFAULTS = JsonTrees.ofYaml("""

@@ -2,8 +2,10 @@ package io.kvorum.ingress;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the values into Traefik's command line. Single-use. */
 final class InstallConfiguration {
@@ -13,15 +15,16 @@ final class InstallConfiguration {
 
     private static final String CRD = "providers.kubernetescrd";
     private static final String INGRESS = "providers.kubernetesingress";
-    private static final String GATEWAY = "providers.kubernetesgateway";
+    static final String GATEWAY = "providers.kubernetesgateway";
 
     private final Values values;
     private final List<EntryPoint> entryPoints;
     private final Arguments arguments = new Arguments();
     private final List<String> unknown = new ArrayList<>();
     private final boolean hasOwnFileProvider;
+    private final @Nullable InternalEntryPoints internal;
 
-    InstallConfiguration(Values values, List<EntryPoint> entryPoints, boolean trustsBackends) {
+    InstallConfiguration(Values values, List<EntryPoint> entryPoints, boolean trustsBackends, ClusterState site) {
         this.values = values;
         this.entryPoints = entryPoints;
         boolean isOnHostNetwork = values.at("hostNetwork").flag(false);
@@ -42,6 +45,10 @@ final class InstallConfiguration {
         unknown.addAll(arguments.addLiterally(values.at("additionalArguments"), isPackagedImage));
         hasOwnFileProvider = arguments.has("providers.file") || arguments.has("configfile");
         addDefaults(trustsBackends);
+        boolean isVersion2 = values.at("image").at("tag").text("").matches("v?2\\..*");
+        internal = arguments.has("configfile") || isVersion2
+                ? null
+                : InternalEntryPoints.addTo(arguments, site, isOnHostNetwork, hasOwnFileProvider);
     }
 
     private void addProviders(Values providers) {
@@ -142,6 +149,11 @@ final class InstallConfiguration {
 
     List<String> commandLine() {
         return arguments.commandLine();
+    }
+
+    /** Empty if a configuration file replaces the command line, and for Traefik 2, which has no default entry points. */
+    Optional<InternalEntryPoints> internalEntryPoints() {
+        return Optional.ofNullable(internal);
     }
 
     List<String> unknownArguments() {

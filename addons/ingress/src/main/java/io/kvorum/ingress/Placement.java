@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.kvorum.client.Json;
-import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.objects.Tolerations;
+import io.kvorum.client.objects.TrustedPlacement;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
@@ -13,15 +13,17 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Decides how many Traefik pods run, and where. Not thread-safe. */
 final class Placement {
+    private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
     private static final List<String> TOLERATED =
             List.of("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "CriticalAddonsOnly");
 
     private final Values values;
     private final boolean isDaemonSet;
     private final boolean isOnePerNode;
+    private final boolean isRestricted;
 
     /** @param hasAcme true if Traefik uses ACME; several instances cannot share an ACME account and its challenges */
-    Placement(Values values, boolean hasAcme) {
+    Placement(Values values, boolean hasAcme, TrustedPlacement trust) {
         this.values = values;
         Values kind = values.at("deployment").at("kind");
         this.isDaemonSet = switch (kind.text("Deployment")) {
@@ -34,6 +36,16 @@ final class Placement {
                 && !values.at("deployment").at("replicas").isSet()
                 && !values.at("persistence").at("enabled").flag(false)
                 && !values.at("affinity").isSet();
+        boolean selectsNodes = !values.at("nodeSelector").strings().isEmpty()
+                || values.at("affinity").at("nodeAffinity").at(REQUIRED).isSet();
+        ObjectNode given = Json.object();
+        values.at("tolerations").copyTo(given);
+        this.isRestricted = !selectsNodes && trust.restricts(constraints(given).getTolerations());
+    }
+
+    /** True if Traefik runs only on trusted nodes. */
+    boolean isRestricted() {
+        return isRestricted;
     }
 
     boolean isDaemonSet() {
@@ -43,6 +55,7 @@ final class Placement {
     /** True if every node that serves ports 80 and 443 has a pod, so that traffic need not leave the node. */
     boolean coversAllNodes() {
         return (isOnePerNode || isDaemonSet)
+                && !isRestricted
                 && !values.at("nodeSelector").isSet()
                 && !values.at("affinity").isSet();
     }
@@ -56,6 +69,14 @@ final class Placement {
         ArrayNode tolerations = podSpec.putArray("tolerations");
         TOLERATED.forEach(key -> tolerations.addObject().put("key", key).put("operator", "Exists"));
         tolerations.addAll(values.at("tolerations").items());
+        if (isRestricted) {
+            podSpec.set("affinity", JsonTrees.withoutNulls(values.at("affinity").map()));
+            podSpec.withObject("/affinity")
+                    .set(
+                            "nodeAffinity",
+                            values.at("affinity").at("nodeAffinity").map().without(REQUIRED));
+            TrustedPlacement.restrict(podSpec);
+        }
         if (isOnePerNode) {
             ObjectNode term = podSpec.withArray(
                             "/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution")
@@ -80,8 +101,7 @@ final class Placement {
         }
         PodSpec spec = constraints(podSpec);
         return (int) nodes.stream()
-                .filter(node -> LabelSelectors.matches(
-                        spec.getNodeSelector(), node.getMetadata().getLabels()))
+                .filter(node -> TrustedPlacement.selects(spec, node))
                 .filter(node ->
                         nodesWithPod.contains(node.getMetadata().getName()) || isOpen(node, spec.getTolerations()))
                 .count();
@@ -90,7 +110,10 @@ final class Placement {
     private PodSpec constraints(ObjectNode podSpec) {
         try {
             return Json.read(
-                    podSpec.deepCopy().retain("nodeSelector", "tolerations").toString(), PodSpec.class);
+                    podSpec.deepCopy()
+                            .retain("nodeSelector", "affinity", "tolerations")
+                            .toString(),
+                    PodSpec.class);
         } catch (RuntimeException e) { // thrown by the client library's JSON reader
             throw values.at("tolerations").invalid("a list of tolerations");
         }

@@ -28,9 +28,9 @@ record Release(List<Manifest> manifests, List<String> unsupported, boolean hasGa
     static Release of(AcceptedValues accepted, ClusterState site) {
         var values = new Values(accepted.effective());
         List<EntryPoint> entryPoints = EntryPoint.all(values.at("ports"));
-        var configuration = new InstallConfiguration(values, entryPoints, accepted.isUpgraded());
-        var placement = new Placement(values, configuration.hasAcme());
-        Optional<Manifest> service = Services.main(values.at("service"), entryPoints, placement.coversAllNodes());
+        var configuration = new InstallConfiguration(values, entryPoints, accepted.isUpgraded(), site);
+        var placement = new Placement(values, configuration.hasAcme(), site.trust());
+        Optional<Manifest> service = Services.main(values.at("service"), entryPoints, placement);
         boolean isBalanced =
                 site.hasServiceLb() && service.filter(Services::isBalanced).isPresent();
 

@@ -13,6 +13,8 @@ final class Routing {
     private static final String TRAEFIK_API = "traefik.io/v1alpha1";
     private static final String GATEWAY_API = "gateway.networking.k8s.io/v1";
     private static final int RETRY_ATTEMPTS = 10;
+    /** The highest priority that Traefik accepts. */
+    private static final long MAX_PRIORITY = Long.MAX_VALUE - 1000;
 
     private final Values values;
     private final List<Manifest> manifests = new ArrayList<>();
@@ -25,10 +27,21 @@ final class Routing {
         var routing = new Routing(values);
         routing.addIngressClass(values.at("ingressClass"), !site.hasOtherIngressClass());
         if (!configuration.hasOwnFileProvider()) {
-            routing.addFileProvider(values.at("providers").at("file"));
+            routing.addFileProvider(
+                    values.at("providers").at("file"),
+                    configuration
+                            .internalEntryPoints()
+                            .filter(InternalEntryPoints::servesPing)
+                            .isPresent());
         }
         if (configuration.servesOwnRoutes()) {
-            routing.route("traefik-startup", "Path(`" + Workload.STARTUP_PATH + "`)", "ping@internal");
+            Manifest startup = routing.route(
+                    "traefik-startup-" + site.id(), "Path(`" + Workload.STARTUP_PATH + "`)", "ping@internal");
+            // the entry point traefik stays, for the pods of an earlier release
+            configuration
+                    .internalEntryPoints()
+                    .ifPresent(
+                            internal -> startup.spec().withArray("/entryPoints").add(internal.probes()));
         }
         routing.addOptionalRoute("dashboard", "PathPrefix(`/dashboard`) || PathPrefix(`/api`)", "api@internal");
         routing.addOptionalRoute("healthcheck", "PathPrefix(`/ping`)", "ping@internal");
@@ -67,13 +80,20 @@ final class Routing {
         }
     }
 
-    private void addFileProvider(Values file) {
-        ObjectNode retry = Json.object();
-        retry.withObject("/http/middlewares/" + InstallConfiguration.RETRY_MIDDLEWARE + "/retry")
+    private void addFileProvider(Values file, boolean routesPing) {
+        ObjectNode own = Json.object();
+        own.withObject("/http/middlewares/" + InstallConfiguration.RETRY_MIDDLEWARE + "/retry")
                 .put("attempts", RETRY_ATTEMPTS);
+        if (routesPing) {
+            ObjectNode router = own.withObject("/http/routers/kvorum-ping")
+                    .put("rule", "PathPrefix(`/ping`)")
+                    .put("service", "ping@internal")
+                    .put("priority", MAX_PRIORITY);
+            router.putArray("entryPoints").add(EntryPoint.INTERNAL);
+        }
         ObjectNode files =
                 add("v1", "ConfigMap", Workload.FILE_PROVIDER).object().putObject("data");
-        files.put(InstallConfiguration.RETRY_FILE, retry.toString());
+        files.put(InstallConfiguration.RETRY_FILE, own.toString());
         if (file.at("enabled").flag(false)) {
             file.at("watch").take();
             JsonNode content = file.at("content").take();

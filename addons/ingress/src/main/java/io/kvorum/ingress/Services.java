@@ -14,8 +14,7 @@ final class Services {
 
     private Services() {}
 
-    /** @param isLocal true if each node has a Traefik pod, which then sees the client addresses */
-    static Optional<Manifest> main(Values service, List<EntryPoint> entryPoints, boolean isLocal) {
+    static Optional<Manifest> main(Values service, List<EntryPoint> entryPoints, Placement placement) {
         Manifest manifest = selecting(Names.TRAEFIK).describedBy(service);
         ObjectNode annotations = manifest.object().withObject("/metadata/annotations");
         annotations.put("kvorum.io/fail-fast", "true");
@@ -27,8 +26,11 @@ final class Services {
         JsonTrees.withoutNulls(JsonTrees.merge(spec, service.at("spec").map()));
         if (spec.path("type").asString("").equals("ClusterIP")) {
             spec.remove("externalTrafficPolicy");
-        } else if (isLocal && !spec.has("externalTrafficPolicy")) {
+        } else if (placement.coversAllNodes() && !spec.has("externalTrafficPolicy")) {
             spec.put("externalTrafficPolicy", "Local");
+        } else if (placement.isRestricted() && !spec.has("externalTrafficPolicy")) {
+            // a node with a Traefik pod preserves client addresses, and the other nodes forward
+            annotations.put("kvorum.io/prefer-local", "true");
         }
         service.at("single").take(); // one Service can have TCP and UDP ports
         boolean isWanted =

@@ -1,5 +1,6 @@
 package io.kvorum.ingress;
 
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -14,11 +15,13 @@ import io.kvorum.client.informer.InformerScope;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
 import io.kvorum.model.task.FailureLog;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Traefik installed as the HelmChartConfig {@code traefik} specifies. One instance per leader term, created before the informers
- * start. Reads nodes, pods and that HelmChartConfig; writes Traefik's objects and events.
+ * start. Reads nodes, pods, its namespace and that HelmChartConfig; writes Traefik's objects and events.
  */
 public final class TraefikController implements AutoCloseable {
     /** The name for {@code --disable}. */
@@ -40,6 +43,7 @@ public final class TraefikController implements AutoCloseable {
     private static final String STALLED =
             "Traefik is not ready on all nodes, and nginx does not apply route changes on the others; check the Traefik pods and the events of its HelmChartConfig in kube-system";
     private static final Duration UNTIL_SERVED = Duration.ofMillis(200);
+    private static final Duration DURING_ROLLOUT = Duration.ofSeconds(10);
     private static final Duration DURING_UPGRADE = Duration.ofSeconds(2);
     /** The polling interval for Secrets with values. Watching all Secrets would use too much memory. */
     private static final Duration SECRET_POLL = Duration.ofSeconds(15);
@@ -57,12 +61,15 @@ public final class TraefikController implements AutoCloseable {
 
     private final ObjectApi api;
     private final boolean hasServiceLb;
+    private final TrustedPlacement.Leader leader;
+    private final RolloutMonitor rollout;
     private final Installation installation;
     private final NginxUpgrade upgrade;
     private final CrdInstaller traefikKinds;
     private final CrdInstaller gatewayKinds;
     private final Informer<Node> nodes;
     private final Informer<Pod> pods;
+    private final Informer<Namespace> namespaces;
     /** Informers that are separate from those that controllers wait for, because the Helm controller and its kinds may be disabled. */
     private final Informers optionalInformers;
 
@@ -72,16 +79,21 @@ public final class TraefikController implements AutoCloseable {
     private final FailureLog stalls = new FailureLog(LOG);
     private long pauseEndNanos = System.nanoTime();
 
-    /** @param host the leading server, for events */
     public TraefikController(
-            KubernetesClient client, Informers informers, boolean hasServiceLb, String host, InstantSource clock) {
+            KubernetesClient client,
+            Informers informers,
+            boolean hasServiceLb,
+            TrustedPlacement.Leader leader,
+            InstantSource clock) {
         this.api = new ObjectApi(client);
         this.hasServiceLb = hasServiceLb;
         this.installation = new Installation(api);
         this.upgrade = new NginxUpgrade(api, System::nanoTime);
         this.traefikKinds = CrdInstaller.ofTraefik(api);
         this.gatewayKinds = CrdInstaller.ofGatewayApi(api);
-        this.events = new EventRecorder(api, "traefik-controller", host, clock);
+        this.events = new EventRecorder(api, "traefik-controller", leader.name(), clock);
+        this.leader = leader;
+        this.rollout = new RolloutMonitor(api, events, System::nanoTime);
         this.review = new ValuesReview(api, installation, gatewayKinds, events);
         this.loop = new ControlLoop(NAME, 1, key -> key.equals(NODES) ? nodesChanged() : reconcile());
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
@@ -93,6 +105,10 @@ public final class TraefikController implements AutoCloseable {
                 .of(Pod.class)
                 .onChange((before, after) ->
                         enqueueIf(before != null && isTraefik(before) && (after == null || !PodState.isActive(after))));
+        this.namespaces = informers
+                .of(Namespace.class)
+                .onChange((before, after) ->
+                        enqueueIf(after != null && ObjectKey.of(after).equals(TrustedPlacement.NAMESPACE)));
         this.optionalInformers = new Informers(client);
         optionalInformers
                 .of(HelmChartConfig.class, InformerScope.namespace(Names.NAMESPACE))
@@ -109,6 +125,7 @@ public final class TraefikController implements AutoCloseable {
         var api = new ObjectApi(client);
         var loop = new ControlLoop("traefik-removal", 1, _ -> {
             new Installation(api).remove();
+            RolloutMonitor.clear(api);
             var upgrade = new NginxUpgrade(api, System::nanoTime);
             if (upgrade.isPending()) {
                 upgrade.removeNginx();
@@ -158,10 +175,12 @@ public final class TraefikController implements AutoCloseable {
     }
 
     private Result reconcile() {
-        if (!nodes.isListed() || !pods.isListed()) {
+        Optional<Namespace> system = namespaces.find(TrustedPlacement.NAMESPACE);
+        if (system.isEmpty() || !nodes.isListed() || !pods.isListed()) {
             return Result.again(UNTIL_SERVED);
         }
         if (installation.isForeign()) {
+            RolloutMonitor.clear(api);
             return Result.again(RESYNC);
         }
         watchConfiguration();
@@ -171,7 +190,8 @@ public final class TraefikController implements AutoCloseable {
             return Result.again(UNTIL_SERVED);
         }
         Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
-        ClusterState site = site();
+        ClusterState site = site(system.get());
+        deleteUntrustedPods();
         pauseEndNanos = System.nanoTime()
                 + PAUSE_PER_NODE.toNanos() * Math.min(site.nodes().size(), MAX_PAUSE_NODES);
         try {
@@ -184,6 +204,9 @@ public final class TraefikController implements AutoCloseable {
             return Result.again(DURING_UPGRADE);
         }
         stalls.succeeded(NAME).log("the upgrade from nginx to Traefik is complete");
+        if (rollout.check(config)) {
+            return Result.again(DURING_ROLLOUT);
+        }
         return Result.again(config.filter(HelmChartConfig::readsSecrets).isPresent() ? SECRET_POLL : RESYNC);
     }
 
@@ -202,7 +225,18 @@ public final class TraefikController implements AutoCloseable {
         }
     }
 
-    private ClusterState site() {
+    /** Deletes the pods of nodes that are no longer trusted. With fewer replicas, the ReplicaSet might delete another pod instead. */
+    private void deleteUntrustedPods() {
+        pods.inNamespace(Names.NAMESPACE).stream()
+                .filter(pod -> isTraefik(pod) && !PodState.isDeleting(pod) && PodState.isScheduled(pod))
+                .filter(pod -> TrustedPlacement.isRestricted(pod.getSpec()))
+                .filter(pod -> nodes.find(ObjectKey.ofCluster(pod.getSpec().getNodeName()))
+                        .filter(node -> !TrustedPlacement.selects(pod.getSpec(), node))
+                        .isPresent())
+                .forEach(pod -> api.delete(pod, ObjectApi.Dependents.BACKGROUND));
+    }
+
+    private ClusterState site(Namespace system) {
         Set<String> nodesWithPod = pods.inNamespace(Names.NAMESPACE).stream()
                 .filter(pod -> isTraefik(pod) && PodState.isActive(pod) && PodState.isScheduled(pod))
                 .map(pod -> pod.getSpec().getNodeName())
@@ -210,7 +244,20 @@ public final class TraefikController implements AutoCloseable {
         boolean hasOtherClass = api.findAt(ApiResource.of(IngressClass.class).path()).stream()
                 .flatMap(list -> list.path("items").valueStream())
                 .anyMatch(each -> !Names.isOwned(each));
-        return new ClusterState(nodes.all(), nodesWithPod, hasOtherClass, hasServiceLb);
+        boolean hasTcpRouteOnMetrics = api.findAt("/apis/traefik.io/v1alpha1/ingressroutetcps").stream()
+                .flatMap(list -> list.path("items").valueStream())
+                .filter(route -> !route.at("/metadata/namespace").asString("").equals(Names.NAMESPACE))
+                .flatMap(route -> route.at("/spec/entryPoints").valueStream())
+                .anyMatch(name -> name.asString("").equals(InternalEntryPoints.METRICS));
+        List<Node> all = nodes.all();
+        return new ClusterState(
+                all,
+                nodesWithPod,
+                hasOtherClass,
+                hasServiceLb,
+                TrustedPlacement.of(system, all, leader),
+                Integer.toHexString(system.getMetadata().getUid().hashCode()),
+                hasTcpRouteOnMetrics);
     }
 
     private void install(ValuesReview.Choice choice, boolean isUpgrading) {

@@ -3,6 +3,7 @@ package io.kvorum.ingress;
 import io.kvorum.client.Json;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -130,17 +131,25 @@ final class Workload {
     }
 
     private ObjectNode probe(String name, String path) {
-        EntryPoint internal = entryPoints.stream()
+        ObjectNode probe = withDefaults(name);
+        if (Stream.of("httpGet", "tcpSocket", "exec").anyMatch(probe::has)) {
+            return probe;
+        }
+        Optional<InternalEntryPoints> internal = configuration.internalEntryPoints();
+        boolean isServed = path.equals(STARTUP_PATH)
+                || internal.map(InternalEntryPoints::servesPing).orElse(true);
+        ObjectNode target = isServed ? probe.putObject("httpGet").put("path", path) : probe.putObject("tcpSocket");
+        EntryPoint shared = entryPoints.stream()
                 .filter(each -> each.name().equals(EntryPoint.INTERNAL))
                 .findFirst()
                 .orElseThrow();
-        ObjectNode probe = withDefaults(name);
-        if (Stream.of("httpGet", "tcpSocket", "exec").noneMatch(probe::has)) {
-            ObjectNode request = probe.putObject("httpGet").put("path", path).put("port", internal.port());
-            String host = internal.listenAddress(values.at("hostNetwork").flag(false));
-            if (!host.isEmpty()) {
-                request.put("host", host);
-            }
+        boolean isOnHostNetwork = values.at("hostNetwork").flag(false);
+        target.put("port", internal.isPresent() ? InternalEntryPoints.PROBE_PORT : shared.port());
+        String host = internal.isPresent()
+                ? InternalEntryPoints.probeHost(isOnHostNetwork)
+                : shared.listenAddress(isOnHostNetwork);
+        if (!host.isEmpty()) {
+            target.put("host", host);
         }
         return probe;
     }

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.kvorum.client.Json;
+import io.kvorum.client.objects.TrustedPlacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,8 +21,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class ReleaseTest {
-    private static final ClusterState SITE =
-            new ClusterState(List.of(node("a", "{}"), node("b", "{}")), Set.of(), false, true);
+    private static final ClusterState SITE = upgraded(List.of(node("a", "{}"), node("b", "{}")), Set.of());
+
+    static ClusterState upgraded(List<Node> nodes, Set<String> nodesWithPod) {
+        return new ClusterState(
+                nodes, nodesWithPod, false, true, new TrustedPlacement(false, false, List.of()), "id", false);
+    }
+
+    private static Release onNewCluster(String values, Node... agents) {
+        Node server = node("server", "{}");
+        server.getMetadata().getLabels().put("node-role.kubernetes.io/control-plane", "true");
+        List<Node> nodes = Stream.concat(Stream.of(server), Stream.of(agents)).toList();
+        return Release.of(
+                new AcceptedValues(JsonTrees.ofYaml(values), false, false),
+                new ClusterState(
+                        nodes,
+                        Set.of("a"),
+                        false,
+                        true,
+                        new TrustedPlacement(true, false, List.of(server)),
+                        "id",
+                        false));
+    }
 
     private static Node node(String name, String spec) {
         return Json.read("metadata: {name: %s, labels: {name: %s}}\nspec: %s".formatted(name, name, spec), Node.class);
@@ -60,7 +83,62 @@ class ReleaseTest {
     }
 
     @Test
-    void byDefaultEachNodeHasAPodAndTheExternalTrafficPolicyIsLocal() {
+    void agentsDoNotChangeTheObjectsOfANewCluster() {
+        Release release = onNewCluster("", node("a", "{unschedulable: true}"), node("b", "{}"));
+
+        assertThat(release).isEqualTo(onNewCluster(""));
+        assertThat(replicas(release)).isEqualTo(1);
+        assertThat(trafficPolicy(release)).isEqualTo("Cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        false | deployment: {replicas: 3}
+        false | deployment: {kind: DaemonSet}
+        false | nodeSelector: {name: null}
+        false | affinity: {podAntiAffinity: {}, nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: []}}
+        true  | nodeSelector: {name: a}
+        true  | affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: name, operator: Exists}]}]}}}
+        """)
+    void onlyValuesThatSelectNodesPlaceTraefikOnAnAgent(boolean isSelected, String values) {
+        JsonNode workload =
+                object(onNewCluster(values), values.contains("DaemonSet") ? "DaemonSet traefik" : "Deployment traefik");
+        PodSpec pod = Json.read(workload.at("/spec/template/spec").toString(), PodSpec.class);
+
+        assertThat(TrustedPlacement.selects(pod, node("a", "{}"))).isEqualTo(isSelected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        additionalArguments: [--entrypoints.raw.address=:9000] | web websecure raw
+        ports: {web: {asDefault: false}}                       | web websecure
+        ports: {websecure: {asDefault: true}}                  | websecure
+        ports: {web: null, websecure: null}                    | traefik
+        """)
+    void probesAndMetricsAreNotDefaultEntryPoints(String values, String names) {
+        assertThat(arguments(release(values)))
+                .filteredOn(word -> word.endsWith(".asDefault=true"))
+                .map(word -> word.split("\\.", 3)[1])
+                .containsExactly(names.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        log: {level: INFO}                                   | httpGet   | 10244
+        additionalArguments: [--api.insecure]                | tcpSocket | 10244
+        additionalArguments: [--ping.entryPoint=web]         | tcpSocket | 10244
+        additionalArguments: [--providers.file.filename=/a]  | tcpSocket | 10244
+        image: {tag: v2.11.2}                                | httpGet   | 8080
+        """)
+    void probesRequestPingOnlyWhereItIsServed(String values, String handler, int port) {
+        assertThat(container(release(values))
+                        .at("/livenessProbe/" + handler + "/port")
+                        .asInt())
+                .isEqualTo(port);
+    }
+
+    @Test
+    void inAnUpgradedClusterEachNodeHasAPodAndTheExternalTrafficPolicyIsLocal() {
         Release release = release("");
 
         assertThat(replicas(release)).isEqualTo(2);
@@ -80,9 +158,8 @@ class ReleaseTest {
                 node("tainted", "{taints: [{key: gpu, effect: NoSchedule}]}"),
                 node("server", "{taints: [{key: CriticalAddonsOnly, effect: NoExecute}]}"));
 
-        assertThat(replicas(Release.of(
-                        new AcceptedValues(Json.object(), false, false),
-                        new ClusterState(nodes, Set.of("with"), false, true))))
+        assertThat(replicas(
+                        Release.of(new AcceptedValues(Json.object(), false, false), upgraded(nodes, Set.of("with")))))
                 .isEqualTo(2);
     }
 

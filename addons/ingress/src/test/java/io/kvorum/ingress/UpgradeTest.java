@@ -3,6 +3,7 @@ package io.kvorum.ingress;
 import static io.kvorum.client.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
@@ -14,6 +15,7 @@ import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,12 +24,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The upgrade from nginx, against an in-memory API that accepts every dry run. */
+/** Rollouts and the upgrade from nginx, against an in-memory API that accepts every dry run. */
 @Timeout(60)
 class UpgradeTest {
-    private static final ClusterState SITE = new ClusterState(List.of(), Set.of(), false, true);
+    private static final ClusterState SITE = ReleaseTest.upgraded(List.of(), Set.of());
 
     private final MemoryApi server = new MemoryApi(InstantSource.system());
 
@@ -56,15 +59,18 @@ class UpgradeTest {
         }
     }
 
-    private Optional<ValuesReview.Choice> choose(String spec) {
-        HelmChartConfig config = Json.read("""
+    private static HelmChartConfig config(String spec) {
+        return Json.read("""
                 apiVersion: helm.cattle.io/v1
                 kind: HelmChartConfig
                 metadata: {name: traefik, namespace: kube-system, resourceVersion: "1"}
                 spec: %s
                 """.formatted(spec), HelmChartConfig.class);
+    }
+
+    private Optional<ValuesReview.Choice> choose(String spec) {
         return new ValuesReview(api, new Installation(api), CrdInstaller.ofGatewayApi(api), events)
-                .choose(Optional.of(config), SITE, true);
+                .choose(Optional.of(config(spec)), SITE, true);
     }
 
     private List<String> messages() {
@@ -99,6 +105,35 @@ class UpgradeTest {
                 .extracting(manifest ->
                         manifest.spec().path("loadBalancerSourceRanges").toString())
                 .containsExactly("[\"10.0.0.0/8\"]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        Deployment | {replicas: 1} | {replicas: 2, updatedReplicas: 1, availableReplicas: 1} | {"replicas": 1}
+        Deployment | {replicas: 2} | {replicas: 2, updatedReplicas: 2}                       | {"availableReplicas": 1}
+        DaemonSet  | {}            | {desiredNumberScheduled: 1, numberAvailable: 1}         | {"updatedNumberScheduled": 1}
+        """)
+    void aStalledRolloutIsReportedUntilItFinishes(String kind, String spec, String stalled, String finished) {
+        Manifest workload = Manifest.of("apps/v1", kind, "traefik");
+        workload.spec().setAll(JsonTrees.ofYaml(spec));
+        api.createAt(
+                workload.path().replace("/traefik", ""),
+                Json.read(workload.object().toString(), Map.class));
+        api.mergePatchAt(workload.path() + "/status", "{\"status\":%s}".formatted(JsonTrees.ofYaml(stalled)));
+        var nanos = new AtomicLong();
+        var monitor = new RolloutMonitor(api, events, nanos::get);
+        Optional<HelmChartConfig> config = Optional.of(config("{}"));
+
+        assertThat(monitor.check(config)).isTrue();
+        assertThat(api.find(ConfigMap.class, RolloutMonitor.REPORT)).isEmpty();
+        nanos.set(RolloutMonitor.LIMIT.toNanos());
+        monitor.check(config);
+        assertThat(api.find(ConfigMap.class, RolloutMonitor.REPORT)).isPresent();
+        eventually(() -> assertThat(messages()).singleElement().asString().startsWith("RolloutStalled: "));
+
+        api.mergePatchAt(workload.path() + "/status", "{\"status\":%s}".formatted(finished));
+        assertThat(monitor.check(config)).isFalse();
+        assertThat(api.find(ConfigMap.class, RolloutMonitor.REPORT)).isEmpty();
     }
 
     @Test

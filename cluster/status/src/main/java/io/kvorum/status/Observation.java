@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes null if they could not be listed
  * @param outage the reason why this server cannot use the datastore; null if it can
+ * @param addonProblems the problems that packaged components report
  */
 record Observation(
         Instant time,
@@ -18,9 +19,11 @@ record Observation(
         List<Server> servers,
         @Nullable List<NodeState> nodes,
         Datastore datastore,
-        @Nullable String outage) {
+        @Nullable String outage,
+        List<String> addonProblems) {
     Observation {
         servers = List.copyOf(servers);
+        addonProblems = List.copyOf(addonProblems);
         nodes = nodes == null ? null : List.copyOf(nodes);
     }
 

@@ -53,6 +53,7 @@ final class StatusAssessment {
         servers.forEach(server -> problem(server).ifPresent(problems::add));
         servers.forEach(server -> problems.addAll(taskProblems(server)));
         problems.addAll(nodeProblems());
+        seen.addonProblems().forEach(problem -> problems.add(sentence("A packaged component has a problem", problem)));
         Stream.of(
                         quotaProblem(),
                         overdue(SnapshotState::isLocalOverdue, "saved"),

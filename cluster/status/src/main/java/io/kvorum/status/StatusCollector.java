@@ -41,7 +41,8 @@ final class StatusCollector {
         this.clock = clock;
     }
 
-    ClusterStatus collect() {
+    ClusterStatus collect(Callable<List<String>> addonProblems) {
+        AsyncCall<List<String>> addons = AsyncCall.start(addonProblems);
         AsyncCall<Optional<String>> outage = AsyncCall.start(datastore::outage);
         AsyncCall<Usage> usage = AsyncCall.start(datastore::usage);
         AsyncCall<List<NodeState>> listing = AsyncCall.start(nodes);
@@ -63,7 +64,8 @@ final class StatusCollector {
                                 datastore.kind(),
                                 datastore.isReplicated(),
                                 usage.within(usageLimit).orElse(Usage.UNKNOWN)),
-                        reason))
+                        reason,
+                        addons.within(reason == null ? LIMIT : Duration.ZERO).orElse(List.of())))
                 .status();
     }
 

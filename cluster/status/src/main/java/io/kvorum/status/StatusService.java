@@ -38,6 +38,9 @@ public final class StatusService implements ServerComponent {
     /** The watch cache serves this list, also without a quorum. */
     private static final String NODES = "/api/v1/nodes?resourceVersion=0";
 
+    private static final String TRAEFIK_ROLLOUT =
+            "/api/v1/namespaces/kube-system/configmaps/traefik-rollout?resourceVersion=0";
+
     private static final Duration STATUS_LIFETIME = Duration.ofSeconds(1);
     private static final Duration CERTIFICATE_LIFETIME = Duration.ofMinutes(1);
 
@@ -75,7 +78,8 @@ public final class StatusService implements ServerComponent {
                 System::nanoTime);
         var peers = new PeerClient(tls, server.port());
         this.status = new CachedValue<>(
-                () -> new StatusCollector(datastore, this::report, peers::report, this::nodes, clock).collect(),
+                () -> new StatusCollector(datastore, this::report, peers::report, this::nodes, clock)
+                        .collect(this::addonProblems),
                 STATUS_LIFETIME,
                 System::nanoTime);
     }
@@ -135,6 +139,12 @@ public final class StatusService implements ServerComponent {
             LOG.atWarn().addKeyValue("reason", e.getMessage()).log("failed to read the certificates for the status");
             return Optional.empty();
         }
+    }
+
+    private List<String> addonProblems() throws IOException {
+        return server.api().find(TRAEFIK_ROLLOUT).stream()
+                .map(report -> report.at("/data/problem").asString(""))
+                .toList();
     }
 
     private List<NodeState> nodes() throws IOException {

@@ -44,6 +44,7 @@ final class StatusCollectorTest {
     private ServerReport self = new ServerReport(
             "a", "v1", new Replica(true, true, 5000L, 10L, null), SnapshotState.NONE, VALID, List.of());
     private Usage usage = new Usage(10L, 100L, List.of());
+    private List<String> addonProblems = List.of();
     private boolean isReplicated = true;
     private @Nullable String outage;
 
@@ -53,6 +54,14 @@ final class StatusCollectorTest {
 
         assertThat(status.health()).isEqualTo(Health.HEALTHY);
         assertThat(status.quorum()).isEqualTo(new Quorum(true, "a", 3, 3, 1));
+    }
+
+    @Test
+    void aProblemOfAPackagedComponentDegradesTheCluster() {
+        addonProblems = List.of("Traefik's rollout does not finish");
+
+        assertThat(collect().health()).isEqualTo(Health.DEGRADED);
+        assertThat(collect().problems()).singleElement().asString().contains("rollout does not finish");
     }
 
     @Test
@@ -296,7 +305,7 @@ final class StatusCollectorTest {
             return response;
         };
         return new StatusCollector(new FakeProbe(), () -> self, network, () -> nodes, InstantSource.fixed(NOW))
-                .collect();
+                .collect(() -> addonProblems);
     }
 
     private final class FakeProbe implements DatastoreProbe {

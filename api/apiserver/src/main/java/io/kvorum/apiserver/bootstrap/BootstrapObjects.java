@@ -20,6 +20,10 @@ final class BootstrapObjects {
         for (String name : new String[] {"kube-system", "kube-public", "kube-node-lease", "default"}) {
             ObjectNode namespace = object("v1", "Namespace", "", name);
             namespace.withObjectProperty("metadata").putObject("labels").put("kubernetes.io/metadata.name", name);
+            if (name.equals("kube-system")) {
+                // An existing namespace is never updated, so an upgraded cluster keeps its placement.
+                namespace.withObject("/metadata/annotations").put("kvorum.io/trusted-placement", "true");
+            }
             entries.add(new Entry(KnownResources.NAMESPACES, namespace));
         }
         return entries;

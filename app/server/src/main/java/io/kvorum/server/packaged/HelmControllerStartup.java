@@ -2,6 +2,7 @@ package io.kvorum.server.packaged;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.helmcontroller.HelmChartController;
 import io.kvorum.helmcontroller.HelmSettings;
@@ -23,8 +24,10 @@ public record HelmControllerStartup(ServerConfig config) {
 
     void lead(ShutdownStack tasks, KubernetesClient client, Informers informers, InstantSource clock) {
         if (isWanted()) {
-            String host = config.node().name();
-            tasks.started(HelmChartController.NAME, new HelmChartController(client, informers, settings(), host, clock))
+            var leader = new TrustedPlacement.Leader(config.node().name(), config.runsAgent());
+            tasks.started(
+                            HelmChartController.NAME,
+                            new HelmChartController(client, informers, settings(), leader, clock))
                     .start();
         }
     }

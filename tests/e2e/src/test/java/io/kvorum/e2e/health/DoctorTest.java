@@ -92,8 +92,8 @@ class DoctorTest {
                 "the agent's Node",
                 LIMIT,
                 () -> CLUSTER.tryKubectl("h1", "get", "node", "h4").exitCode() == 0);
-        assertThat(awaitHealthy("h1")).contains("14 passed, 0 failed, 0 skipped, 0 not applicable");
-        assertThat(awaitHealthy("h4")).contains("7 passed, 0 failed, 0 skipped, 7 not applicable");
+        assertThat(awaitHealthy("h1")).contains("15 passed, 0 failed, 0 skipped, 0 not applicable");
+        assertThat(awaitHealthy("h4")).contains("7 passed, 0 failed, 0 skipped, 8 not applicable");
     }
 
     @Test

@@ -67,6 +67,12 @@ final class CommandsTestedElsewhere {
         reasons.put("kubectl logs -n kube-system deployment/traefik", "ServiceNetworkTest runs it");
         reasons.put("kubectl describe helmchartconfig -n kube-system traefik", "TraefikValuesTest runs it");
         reasons.put(
+                "kubectl label node till-1 node-restriction.kubernetes.io/trusted=true",
+                "TraefikIsolationTest sets this label");
+        reasons.put(
+                "kubectl annotate namespace kube-system kvorum.io/trusted-placement=true --overwrite",
+                "TraefikUpgradeTest runs it");
+        reasons.put(
                 "kubectl annotate node till-1 kvorum.io/servicelb-addresses=100.64.0.0/10,127.0.0.1",
                 "TraefikRoutesTest sets this annotation");
         reasons.put(

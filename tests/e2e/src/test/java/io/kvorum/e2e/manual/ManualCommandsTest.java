@@ -378,6 +378,9 @@ final class ManualCommandsTest {
         CommandsTestedElsewhere.commands().keySet().forEach(commands::text);
         // ApiBreadthTest installs this chart.
         commands.file("apiVersion: helm.cattle.io/v1\nkind: HelmChart\n");
+        // TraefikIsolationTest applies this policy.
+        commands.file(
+                "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingAdmissionPolicy\nmetadata: {name: helm-namespaces}");
         // ReleaseTest renders these values, and TraefikValuesTest runs similar ones.
         List.of("apiVersion: helm.cattle.io/v1\nkind: HelmChartConfig\n", "persistence:", "ingressRoute:")
                 .forEach(commands::file);

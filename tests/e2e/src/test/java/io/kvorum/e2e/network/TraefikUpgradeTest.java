@@ -56,6 +56,13 @@ class TraefikUpgradeTest {
                     .expectSuccess();
             awaitProxies("h1 traefik", "h2 traefik");
 
+            String restrict = "annotate namespace kube-system kvorum.io/trusted-placement=true --overwrite";
+            assertThat(lab.exec("h1", SOON, Distribution.command("kvorum", "doctor"))
+                            .out())
+                    .contains("kubectl " + restrict);
+            server.kubectl(restrict.split(" "));
+            awaitProxies("h1 traefik");
+
             assertThat(List.of(first, second)).allSatisfy(each -> {
                 assertThat(each.answered()).isGreaterThan(100);
                 assertThat(each.failures()).isEmpty();

@@ -30,7 +30,7 @@ public final class Checks {
                 network.mtu(facts.hosts())));
         LocalNode.Server server = local.server();
         if (server == null) {
-            Stream.of("certificate", "flags", "members", "server-count", "snapshot", "webhooks")
+            Stream.of("certificate", "flags", "members", "server-count", "snapshot", "webhooks", "placement")
                     .forEach(check -> results.add(CheckResult.notApplicable(check, "run k3s doctor on a server")));
             return results;
         }
@@ -43,7 +43,8 @@ public final class Checks {
                         "https://%s:%d"
                                 .formatted(local.host().address(), server.url().getPort())),
                 HostChecks.snapshots(facts.hosts()),
-                WebhookCheck.judge(local.name(), facts.webhooks())));
+                WebhookCheck.judge(local.name(), facts.webhooks()),
+                PlacementCheck.judge(local.name(), facts.placement(), facts.nodeList())));
         return results;
     }
 

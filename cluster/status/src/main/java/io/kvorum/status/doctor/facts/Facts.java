@@ -29,7 +29,8 @@ public record Facts(
         SortedMap<String, Fact<HostFacts>> hosts,
         SortedMap<String, Fact<ServerProfile>> profiles,
         SortedMap<String, Fact<List<String>>> certificateNames,
-        Fact<WebhookFacts> webhooks) {
+        Fact<WebhookFacts> webhooks,
+        Fact<PlacementFacts> placement) {
     public Facts {
         peers = List.copyOf(peers);
         hosts = Collections.unmodifiableSortedMap(new TreeMap<>(hosts));

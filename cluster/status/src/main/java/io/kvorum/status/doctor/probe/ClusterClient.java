@@ -17,10 +17,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** An HTTPS client that trusts only the cluster's CA, and uses no proxy. Callers bound each call with a {@link Probe}. Thread-safe. */
@@ -95,6 +97,13 @@ final class ClusterClient implements AutoCloseable {
                     "%s responded to %s with status %d".formatted(server.getAuthority(), path, response.statusCode()));
         }
         return JsonMapper.shared().readValue(response.body(), type);
+    }
+
+    /** Returns an API object; empty if it does not exist. */
+    Optional<JsonNode> find(URI server, String path) throws IOException, InterruptedException {
+        return get(server, path).statusCode() == 404
+                ? Optional.empty()
+                : Optional.of(read(server, path, JsonNode.class));
     }
 
     private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.LocalNode;
 import io.kvorum.status.doctor.facts.NodeFacts;
 import io.kvorum.status.doctor.facts.Peer;
+import io.kvorum.status.doctor.facts.PlacementFacts;
 import io.kvorum.status.doctor.facts.ServerProfile;
 import io.kvorum.status.doctor.facts.ServerReport;
 import io.kvorum.status.doctor.facts.WebhookFacts;
@@ -17,6 +18,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,9 @@ public final class FactGatherer implements AutoCloseable {
         var topology = Topology.of(local, lastKnown, report, nodes.known().orElse(List.of()));
 
         var webhooks = Probe.start(WEBHOOK_LIMIT, () -> webhooks(nodeList.map(Answer::server)));
+        Fact<Probe<PlacementFacts>> placement = server == null
+                ? Fact.unknown(SERVERS_ONLY)
+                : nodeList.map(list -> Probe.start(LIMIT, () -> placement(list.server())));
         List<Supplier<Peer>> peers = startPeers(topology);
         SortedMap<String, Fact<HostFacts>> hosts = new TreeMap<>(Map.of(local.name(), Fact.of(host)));
         SortedMap<String, Fact<ServerProfile>> profiles = new TreeMap<>();
@@ -114,7 +119,8 @@ public final class FactGatherer implements AutoCloseable {
                 hosts,
                 profiles,
                 names,
-                webhooks.await().flatMap(Function.identity()));
+                webhooks.await().flatMap(Function.identity()),
+                placement.flatMap(Probe::await));
     }
 
     private static <T> List<Probe<Answer<T>>> request(
@@ -128,6 +134,18 @@ public final class FactGatherer implements AutoCloseable {
         return local.server() == null
                 ? Fact.unknown(SERVERS_ONLY)
                 : server.flatMap(url -> new WebhookProbe(api, url).measure());
+    }
+
+    private PlacementFacts placement(URI server) throws IOException, InterruptedException {
+        List<JsonNode> workloads = new ArrayList<>();
+        for (String name : List.of("deployments/traefik", "daemonsets/traefik", "deployments/local-path-provisioner")) {
+            api.find(server, "/apis/apps/v1/namespaces/kube-system/" + name + "?resourceVersion=0")
+                    .ifPresent(workloads::add);
+        }
+        return new PlacementFacts(
+                api.read(server, "/api/v1/namespaces/kube-system?resourceVersion=0", JsonNode.class),
+                workloads,
+                api.find(server, "/apis/helm.cattle.io/v1").isPresent());
     }
 
     private List<Supplier<Peer>> startPeers(Topology topology) {
