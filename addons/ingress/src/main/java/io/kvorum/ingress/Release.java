@@ -41,7 +41,8 @@ record Release(List<Manifest> manifests, List<String> unsupported, boolean hasGa
         if (values.at("deployment").at("enabled").flag(true)) {
             manifests.add(workload);
         }
-        service.ifPresent(manifests::add);
+        // nodes must start forwarding before they lose their pods
+        service.ifPresent(main -> manifests.add(placement.isRestricted() ? 0 : manifests.size(), main));
         Services.metrics(values.at("metrics").at("prometheus").at("service"), entryPoints)
                 .ifPresent(manifests::add);
         disruptionBudget(values.at("podDisruptionBudget")).ifPresent(manifests::add);

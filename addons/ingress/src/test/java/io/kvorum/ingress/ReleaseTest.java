@@ -87,6 +87,7 @@ class ReleaseTest {
         Release release = onNewCluster("", node("a", "{unschedulable: true}"), node("b", "{}"));
 
         assertThat(release).isEqualTo(onNewCluster(""));
+        assertThat(release.manifests()).map(Manifest::kind).containsSubsequence("Service", "Deployment");
         assertThat(replicas(release)).isEqualTo(1);
         assertThat(trafficPolicy(release)).isEqualTo("Cluster");
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TraefikIsolationTest {
     private static final String TRUSTED = "node-restriction.kubernetes.io/trusted";
+    private static final String CLIENT = "h3";
     private static final String PODS = "--selector=app.kubernetes.io/name=traefik";
     private static final String INGRESS = """
             apiVersion: networking.k8s.io/v1
@@ -37,7 +38,7 @@ class TraefikIsolationTest {
             """;
 
     @RegisterExtension
-    private static final Lab lab = new Lab("isolat", "10.89.207", 2);
+    private static final Lab lab = new Lab("isolat", "10.89.207", 3);
 
     private static EchoSite site;
     private static OneServer server;
@@ -50,14 +51,14 @@ class TraefikIsolationTest {
         lab.spawn("h2", "kvorum", server.agentCommand());
         server.kubectl("create", "rolebinding", "owner", "--clusterrole=cluster-admin", "--user=tenant");
         server.kubectl("create", "service", "clusterip", "nothing", "--tcp=80");
-        awaitIngress("h1", "h2");
+        awaitIngress("h2");
     }
 
     @Test
     @Order(1)
     void anAgentForwardsToTheServerWhichKeepsClientAddresses() {
         assertThat(nodesWithTraefik()).containsExactly("h1");
-        assertThat(awaitIngress("h2", "h1")).contains("client=" + lab.address("h2") + ";");
+        assertThat(awaitIngress("h1")).contains("client=" + lab.address(CLIENT) + ";");
         assertThat(doctor()).containsPattern("ok +placement");
         String rejection = server.tryKubectl(
                         "--as=system:node:h2", "--as-group=system:nodes", "label", "node", "h2", TRUSTED + "=true")
@@ -164,7 +165,7 @@ class TraefikIsolationTest {
         assertThat(lab.exec("h1", SOON, Distribution.command("kvorum", "status"))
                         .out())
                 .contains("degraded", "rollout does not finish");
-        awaitIngress("h1", "h2");
+        awaitIngress("h2");
     }
 
     private static Shell.Outcome dryRun(String manifest, String flag) {
@@ -182,14 +183,14 @@ class TraefikIsolationTest {
         return lab.exec("h1", SOON, Distribution.command("kvorum", "doctor")).out();
     }
 
-    private static String awaitIngress(String client, String node) {
+    private static String awaitIngress(String node) {
         List<String> curl = List.of("curl", "-sf", "-m", "3", "-H", "Host: plain.example", lab.address(node));
         Await.until(
                 "port 80 of " + node,
                 SOON.multipliedBy(2),
-                () -> lab.exec(client, SOON, curl).exitCode() == 0,
+                () -> lab.exec(CLIENT, SOON, curl).exitCode() == 0,
                 site::evidence);
-        return lab.exec(client, SOON, curl).out();
+        return lab.exec(CLIENT, SOON, curl).out();
     }
 
     private static void awaitTraefikOn(String... nodes) {
