@@ -20,6 +20,7 @@ import io.kvorum.apiserver.admission.plugin.Priority;
 import io.kvorum.apiserver.admission.plugin.RuntimeClassPlugin;
 import io.kvorum.apiserver.admission.plugin.StorageObjectInUseProtection;
 import io.kvorum.apiserver.admission.plugin.TaintNodesByCondition;
+import io.kvorum.apiserver.admission.plugin.TraefikRestriction;
 import io.kvorum.apiserver.admission.podsecurity.PodSecurity;
 import io.kvorum.apiserver.admission.request.Admission;
 import io.kvorum.apiserver.admission.request.AdmissionPlugin;
@@ -67,6 +68,7 @@ public final class AdmissionChain implements Admission {
                 new StorageObjectInUseProtection(),
                 new PersistentVolumeClaimResize(objects),
                 DefaultClass.ingress(objects),
+                new TraefikRestriction(authorizer),
                 new DeviceAdminAccess(objects),
                 new LoopbackEndpoints(settings.allowsLoopbackEndpoints())));
     }

@@ -2,6 +2,7 @@ package io.kvorum.server.packaged;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.ingress.TraefikController;
@@ -50,8 +51,9 @@ public final class PackagedComponents {
         if (!isWanted(TraefikController.NAME)) {
             tasks.started(TraefikController.NAME, TraefikController.startRemoval(client));
         } else if (!isSkipped(TraefikController.NAME) || TraefikController.isInstalled(client)) {
+            var leader = new TrustedPlacement.Leader(host, config.runsAgent());
             boolean hasServiceLb = isWanted(ServiceLoadBalancer.NAME);
-            tasks.started(TraefikController.NAME, new TraefikController(client, informers, hasServiceLb, host, clock))
+            tasks.started(TraefikController.NAME, new TraefikController(client, informers, hasServiceLb, leader, clock))
                     .start();
         }
     }
