@@ -72,12 +72,15 @@ final class RequestPipeline implements Endpoint {
     public void handle(Exchange raw) throws IOException {
         ObservedExchange exchange = new ObservedExchange(raw);
         exchange.responseHeaders().set(RequestInfo.ID_HEADER, auditId(exchange));
-        RequestInfo request;
+        RequestInfo request = null;
         try {
             request = RequestParser.parse(exchange);
             RequestTimeout.checkParameter(request, exchange);
         } catch (ApiException malformed) {
-            StatusResponse.send(exchange, malformed.status());
+            rejectMalformed(
+                    request == null ? RequestParser.nonResource(raw.method(), raw.path()) : request,
+                    exchange,
+                    malformed);
             return;
         }
         RequestMeasurement measurement = stages.metrics().begin(request, exchange);
@@ -94,6 +97,23 @@ final class RequestPipeline implements Endpoint {
                         .addKeyValue("from", exchange.remoteAddress())
                         .log("request completed");
             }
+        }
+    }
+
+    /** Rejects a request whatever its credentials are. They are checked only for the audit event. */
+    private void rejectMalformed(RequestInfo request, ObservedExchange exchange, ApiException malformed)
+            throws IOException {
+        try (RecordedRequest recorded = stages.audit().begin(request, exchange)) {
+            try {
+                if (stages.audit().isEnabled()) {
+                    identify(request, exchange, recorded);
+                }
+            } catch (ApiException e) {
+                log.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("failed to identify the user of a malformed request");
+            }
+            StatusResponse.send(exchange, malformed.status());
         }
     }
 
@@ -137,10 +157,7 @@ final class RequestPipeline implements Endpoint {
     private void pass(
             RequestInfo request, ObservedExchange exchange, RecordedRequest recorded, RequestMeasurement measurement)
             throws IOException {
-        Authenticated known = authenticate(request, exchange);
-        recorded.from(known);
-        Authenticated authenticated = stages.authenticator().impersonate(known, exchange);
-        recorded.as(authenticated);
+        Authenticated authenticated = identify(request, exchange, recorded);
         try (var place = stages.fairness().enter(authenticated, exchange)) {
             exchange.whenUpgraded(place::close);
             Route route = stages.routes().route(exchange.method(), request);
@@ -154,6 +171,14 @@ final class RequestPipeline implements Endpoint {
                 dispatch(route, authorized, exchange, recorded);
             }
         }
+    }
+
+    private Authenticated identify(RequestInfo request, Exchange exchange, RecordedRequest recorded) {
+        Authenticated known = authenticate(request, exchange);
+        recorded.from(known);
+        Authenticated authenticated = stages.authenticator().impersonate(known, exchange);
+        recorded.as(authenticated);
+        return authenticated;
     }
 
     private Authenticated authenticate(RequestInfo request, Exchange exchange) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.RunningServer.Client;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -40,6 +44,8 @@ class AuditTest {
                 rules:
                 - level: None
                   users: ["system:quiet"]
+                - level: Request
+                  resources: [{group: "", resources: [secrets], resourceNames: [till]}]
                 - level: Metadata
                   resources: [{group: "", resources: [secrets]}]
                 - level: RequestResponse
@@ -245,5 +251,81 @@ class AuditTest {
                 .isEqualTo("rw-------");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(log.getParent())))
                 .isEqualTo("rwx------");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"498, true", "499, false", "510, false"})
+    void deeplyNestedBodyIsRecordedOrMarkedAsTruncated(int depth, boolean isRecorded) throws Exception {
+        String name = "nested-" + depth;
+        String field = "'x':" + "[".repeat(depth) + "]".repeat(depth);
+        Client user = server.client(name, "system:masters");
+
+        user.post("/api/v1/namespaces/web/configmaps", "{'metadata':{'name':'%s'},%s}".formatted(name, field));
+        user.send("DELETE", "/api/v1/namespaces/web/configmaps/" + name, "{" + field + "}");
+
+        assertThat(events(name, 2)).allSatisfy(event -> {
+            assertThat(Tree.number(event, "responseStatus", "code")).isLessThan(300);
+            assertThat(event.has("responseObject")).isTrue();
+            assertThat(event.has("requestObject")).isEqualTo(isRecorded);
+            assertThat(Tree.has(event, "annotations", "audit.k8s.io/truncated")).isEqualTo(!isRecorded);
+        });
+    }
+
+    @Test
+    void bodyIsDecodedAsTheApiDecodesIt() throws Exception {
+        Client user = server.client("encoder", "system:masters");
+        String path = "/api/v1/namespaces/web/configmaps";
+
+        user.send("POST", path, "metadata: {name: upper}", "Content-Type", "application/YAML");
+        byte[] invalidUtf8 =
+                "{\"metadata\":{\"name\":\"latin\"},\"data\":{\"a\":\"ÿ\"}}".getBytes(StandardCharsets.ISO_8859_1);
+        user.bytes("POST", path, invalidUtf8, "Content-Type", "application/json");
+
+        assertThat(events("encoder", 2))
+                .extracting(event -> Tree.text(event, "requestObject", "metadata", "name"))
+                .containsExactlyInAnyOrder("upper", "latin");
+    }
+
+    @Test
+    void oversizedBodyIsMarkedAsTruncated() throws Exception {
+        server.client("oversized", "system:masters").post("/api/v1/namespaces/web/configmaps", " ".repeat(4 << 20));
+
+        JsonNode event = events("oversized", 1).getFirst();
+        assertThat(Tree.number(event, "responseStatus", "code")).isEqualTo(413);
+        assertThat(Tree.text(event, "annotations", "audit.k8s.io/truncated")).isEqualTo("true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bad-timeout, /api/v1/nodes?timeout=x",
+        "bad-path, /api/v1/watch",
+        "bad-selector, /api/v1/nodes?fieldSelector=x"
+    })
+    void malformedRequestIsRecordedWithItsUser(String user, String uri) throws Exception {
+        assertThat(server.client(user, "system:masters").get(uri).code()).isEqualTo(400);
+
+        JsonNode event = events(user, 1).getFirst();
+        assertThat(Tree.text(event, "requestURI")).isEqualTo(uri);
+        assertThat(Tree.number(event, "responseStatus", "code")).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Impersonate-User", "Impersonate-Group", "Impersonate-Uid", "Impersonate-Extra-%zz"})
+    void rejectedImpersonationIsRecorded(String header) throws Exception {
+        int code = server.client(header).get("/api/v1/nodes", header, "other").code();
+
+        assertThat(Tree.number(events(header, 1).getFirst(), "responseStatus", "code"))
+                .isEqualTo(code)
+                .isGreaterThanOrEqualTo(400);
+    }
+
+    @Test
+    void nameInAFieldSelectorMatchesResourceNames() throws Exception {
+        server.client("selector", "system:masters")
+                .get("/api/v1/namespaces/web/secrets?fieldSelector=metadata.name=till");
+
+        JsonNode event = events("selector", 1).getFirst();
+        assertThat(Tree.text(event, "level")).isEqualTo("Request");
+        assertThat(Tree.text(event, "objectRef", "name")).isEqualTo("till");
     }
 }

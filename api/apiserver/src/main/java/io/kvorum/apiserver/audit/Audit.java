@@ -1,12 +1,19 @@
 package io.kvorum.apiserver.audit;
 
+import io.kvorum.apiserver.authz.Access.ToResource;
+import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.http.BodyCopies;
 import io.kvorum.apiserver.http.ObservedExchange;
 import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.apiserver.http.RequestParser;
 import io.kvorum.apiserver.metrics.MetricFamilies;
+import io.kvorum.http.Endpoint;
+import io.kvorum.http.Exchange;
+import io.kvorum.http.RequestAudit;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Records requests according to the audit policy. Thread-safe. */
@@ -39,9 +46,36 @@ public final class Audit implements AutoCloseable {
         return new Audit(log == null ? Policy.NOTHING : arguments.policy(), log, clock);
     }
 
+    public boolean isEnabled() {
+        return log != null;
+    }
+
     /** Starts recording a request. Close the result after the response. */
     public RecordedRequest begin(RequestInfo request, ObservedExchange exchange) {
-        return new RecordedRequest(this, clock, request, exchange);
+        return new RecordedRequest(this, clock, isEnabled() ? asAuthorized(request, exchange) : request, exchange);
+    }
+
+    /** Returns the request with the name that authorization uses, which may come from a field selector. */
+    private static RequestInfo asAuthorized(RequestInfo request, Exchange exchange) {
+        return Authorizer.access(request, exchange.query()) instanceof ToResource access
+                ? request.withName(access.name())
+                : request;
+    }
+
+    /** Records the requests of an endpoint that authenticates users itself and reports them to {@link RequestAudit}. */
+    public Endpoint around(Endpoint endpoint) {
+        if (!isEnabled()) {
+            return endpoint;
+        }
+        return raw -> {
+            var exchange = new ObservedExchange(raw);
+            exchange.responseHeaders()
+                    .set(RequestInfo.ID_HEADER, UUID.randomUUID().toString());
+            try (RecordedRequest recorded = begin(RequestParser.nonResource(raw.method(), raw.path()), exchange)) {
+                recorded.outsideApi();
+                RequestAudit.handle(endpoint, exchange, recorded::from);
+            }
+        };
     }
 
     Policy policy() {

@@ -1,6 +1,7 @@
 package io.kvorum.apiserver.audit;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apiserver.audit.EventQueue.Entry;
 import io.kvorum.model.task.BackgroundTask;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -9,8 +10,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes audit events on its own thread, so that a stalled disk delays requests only briefly. The queue is bounded in bytes; when it is
- * full, new events are dropped and a warning is logged. Thread-safe; close it once.
+ * Writes audit events on its own thread, so that a stalled disk delays requests only briefly. Counts and logs the events that
+ * the {@link EventQueue} drops. Thread-safe; close it once.
  */
 final class AuditLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
@@ -39,25 +38,11 @@ final class AuditLog implements AutoCloseable {
         BATCH
     }
 
-    /** A queued event; an entry without an event stops the writer. */
-    private static final class Entry {
-        private final Optional<Event> event;
-        private final int bytes;
-        private final CountDownLatch done = new CountDownLatch(1);
-        private volatile boolean isWritten;
-
-        Entry(Optional<Event> event) {
-            this.event = event;
-            this.bytes = event.map(each -> Math.min(each.size(), MAX_BYTES)).orElse(0);
-        }
-    }
-
     private final OutputStream target;
     private final Mode mode;
     private final Format format;
-    private final Semaphore space = new Semaphore(MAX_BYTES);
-    /** Bounded by the byte limit. */
-    private final LinkedBlockingQueue<Entry> waiting = new LinkedBlockingQueue<>();
+    private final EventQueue waiting = new EventQueue(MAX_BYTES);
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     private final AtomicLong events = new AtomicLong();
     private final Counter lost;
@@ -65,7 +50,7 @@ final class AuditLog implements AutoCloseable {
     private final AtomicBoolean isLossReported = new AtomicBoolean();
     private final BackgroundTask task =
             BackgroundTask.named("audit-log").continuously().onPlatformThread().build(this::writeNext);
-    /** Set when a wait timed out since the last write, so that other requests do not wait. */
+    /** Set when nothing was written during a whole wait, so that other requests do not wait until the next write. */
     private volatile boolean isStalled;
 
     AuditLog(OutputStream target, Mode mode, Format format, PrometheusRegistry metrics) {
@@ -82,17 +67,16 @@ final class AuditLog implements AutoCloseable {
 
     /** @throws ApiException 500 in strict mode if the event cannot be recorded */
     void write(Event event, Stage stage) {
-        Entry entry = new Entry(Optional.of(event));
-        boolean mayWait = mode != Mode.BATCH && !isStalled;
+        Entry entry = new Entry(event);
+        long writtenBefore = events.get();
+        for (Entry dropped : waiting.add(entry)) {
+            lose("the buffer is full, and the user with the largest share is \"%s\""
+                    .formatted(dropped.event().client()));
+            dropped.done.countDown();
+        }
         try {
-            if (space.tryAcquire(entry.bytes)
-                    || (mayWait && space.tryAcquire(entry.bytes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
-                waiting.add(entry);
-                if (mayWait && !entry.done.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                    isStalled = true;
-                }
-            } else {
-                lose("the disk is too slow");
+            if (mode != Mode.BATCH && !isStalled && !entry.done.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                isStalled = events.get() == writtenBefore;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -119,9 +103,9 @@ final class AuditLog implements AutoCloseable {
 
     private void writeNext() throws InterruptedException {
         task.progressed(); // an empty queue must not prolong an earlier failure
-        Entry next = task.idle(waiting::take);
-        if (next.event.isPresent()) {
-            write(next, next.event.get());
+        Optional<Entry> next = task.idle(waiting::take);
+        if (next.isPresent()) {
+            write(next.get());
             return;
         }
         try {
@@ -130,13 +114,13 @@ final class AuditLog implements AutoCloseable {
             lose(e.toString());
         } finally {
             task.cancel();
-            next.done.countDown();
+            closed.countDown();
         }
     }
 
-    private void write(Entry entry, Event event) {
+    private void write(Entry entry) {
         try {
-            byte[] line = format.line(event.complete());
+            byte[] line = format.line(entry.event().complete());
             target.write(line, 0, line.length);
             entry.isWritten = true;
             events.incrementAndGet();
@@ -149,7 +133,6 @@ final class AuditLog implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             lose(e.toString());
         } finally {
-            space.release(entry.bytes);
             entry.done.countDown();
         }
     }
@@ -161,10 +144,9 @@ final class AuditLog implements AutoCloseable {
     /** Flushes queued events, with a timeout. */
     @Override
     public void close() {
-        Entry last = new Entry(Optional.empty());
-        waiting.add(last);
+        waiting.close();
         try {
-            if (!task.isClosed() && !last.done.await(LAST_WRITES.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!task.isClosed() && !closed.await(LAST_WRITES.toMillis(), TimeUnit.MILLISECONDS)) {
                 task.cancel();
             }
         } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import io.kvorum.apiserver.http.LongRunning;
 import io.kvorum.apiserver.http.ObservedExchange;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
+import io.kvorum.http.RequestAudit;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
@@ -32,6 +34,7 @@ public final class RecordedRequest implements AutoCloseable {
     private static final int MAX_OBJECT_BYTES = 3 << 20;
 
     private static final int MAX_STATUS_BYTES = 64 << 10;
+    private static final int MAX_FORWARDED_ADDRESSES = 16;
     private static final List<String> SCHEMES = List.of("basic", "bearer");
 
     private final Audit audit;
@@ -40,6 +43,7 @@ public final class RecordedRequest implements AutoCloseable {
     private final ObservedExchange exchange;
     private final Instant received;
     private Recording recording = Recording.NONE;
+    private boolean isOutsideApi;
     private @Nullable Caller caller;
     private @Nullable Caller impersonated;
     private RequestNotes notes = new RequestNotes();
@@ -66,8 +70,30 @@ public final class RecordedRequest implements AutoCloseable {
         if (LongRunning.is(request)) {
             exchange.whenAnswered(() -> record(Stage.RESPONSE_STARTED));
         }
-        answered = audit.copies().begin(MAX_STATUS_BYTES);
+        answered = beginCopy(MAX_STATUS_BYTES);
         exchange.copyAnswer(answered, status -> status >= 400 || request.verb().startsWith("delete"));
+    }
+
+    /** Sets the user of a request outside the Kubernetes API. */
+    void from(RequestAudit.Identity identity) {
+        caller = callerOf(identity.user());
+        impersonated = identity.effectiveUser().equals(identity.user()) ? null : callerOf(identity.effectiveUser());
+        identity.annotations().forEach(notes::annotate);
+        recording = audit.policy().of(request, caller).withoutBodies();
+        record(Stage.REQUEST_RECEIVED);
+        exchange.whenUpgraded(() -> record(Stage.RESPONSE_STARTED));
+    }
+
+    private static Caller callerOf(RequestAudit.User user) {
+        return new Caller(user.name(), "", user.groups(), Map.of());
+    }
+
+    /**
+     * Marks a request outside the Kubernetes API. These requests carry tokens and keys, so their query, bodies and error messages are
+     * never recorded. Those that need no credentials, such as health checks, have no event.
+     */
+    void outsideApi() {
+        isOutsideApi = true;
     }
 
     /** Sets the impersonated user. */
@@ -80,22 +106,29 @@ public final class RecordedRequest implements AutoCloseable {
         if (LongRunning.is(request) || !recording.level().has(Level.REQUEST)) {
             return;
         }
-        sent = audit.copies().begin(MAX_OBJECT_BYTES);
+        sent = beginCopy(MAX_OBJECT_BYTES);
         exchange.copyBody(sent);
         if (recording.level().has(Level.REQUEST_RESPONSE)) {
-            answered = audit.copies().begin(MAX_OBJECT_BYTES);
+            answered = beginCopy(MAX_OBJECT_BYTES);
             exchange.copyAnswer(answered, status -> true);
         }
+    }
+
+    private BodyCopies.Copy beginCopy(int maxBytes) {
+        return audit.copies().begin(Event.clientOf(caller == null ? "" : caller.user()), maxBytes);
     }
 
     /** Records the final event of the request and releases the body copies. */
     @Override
     public void close() {
-        if (caller == null) {
+        if (sent != null && exchange.status() == 413) {
+            sent.cut(); // the body may not have been read completely
+        }
+        if (caller != null) {
+            record(Stage.RESPONSE_COMPLETE);
+        } else if (!isOutsideApi || exchange.status() == 401) {
             recording = audit.policy().of(request, null);
             record(Stage.RESPONSE_STARTED);
-        } else {
-            record(Stage.RESPONSE_COMPLETE);
         }
         if (sent != null) {
             sent.close();
@@ -120,7 +153,7 @@ public final class RecordedRequest implements AutoCloseable {
                 "auditID",
                 exchange.responseHeaders().first(RequestInfo.ID_HEADER).orElse(""));
         event.put("stage", stage.text());
-        String query = exchange.rawQuery();
+        String query = isOutsideApi ? "" : exchange.rawQuery();
         event.put("requestURI", query.isEmpty() ? exchange.rawPath() : exchange.rawPath() + "?" + query);
         event.put("verb", request.verb());
         event.set("user", caller == null ? Tree.object() : user(caller));
@@ -179,6 +212,7 @@ public final class RecordedRequest implements AutoCloseable {
                 .ifPresent(all -> Arrays.stream(all.split(","))
                         .map(String::strip)
                         .filter(each -> !each.isEmpty())
+                        .limit(MAX_FORWARDED_ADDRESSES)
                         .forEach(sources::add));
         String remote = exchange.remoteAddress();
         int colon = remote.lastIndexOf(':');

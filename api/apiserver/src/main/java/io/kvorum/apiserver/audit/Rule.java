@@ -30,6 +30,10 @@ record Rule(
     record Recording(Level level, Set<Stage> omitted, boolean omitsManagedFields) {
         static final Recording NONE = new Recording(Level.NONE, Set.of(), false);
 
+        Recording withoutBodies() {
+            return level.has(Level.REQUEST) ? new Recording(Level.METADATA, omitted, omitsManagedFields) : this;
+        }
+
         boolean has(Stage stage) {
             return level != Level.NONE && !omitted.contains(stage);
         }
@@ -53,7 +57,7 @@ record Rule(
 
         private static boolean matches(String wanted, String resource, String subresource) {
             if (subresource.isEmpty()) {
-                return wanted.equals("*") || wanted.equals(resource);
+                return wanted.equals("*") || wanted.equals(resource) || wanted.equals(resource + "/*");
             }
             return wanted.equals("*")
                     || wanted.equals(resource + "/" + subresource)

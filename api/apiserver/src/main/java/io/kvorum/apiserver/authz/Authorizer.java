@@ -133,7 +133,8 @@ public final class Authorizer implements AutoCloseable {
         return rbac.policy().rules(new RoleBinding(namespace, "", List.of(), isClusterRole, role));
     }
 
-    private static Access access(RequestInfo request, QueryParameters query) {
+    /** Returns the access that a request needs. */
+    public static Access access(RequestInfo request, QueryParameters query) {
         GroupVersionResource resource = request.resource();
         if (resource == null) {
             return new ToPath(request.verb(), request.path());

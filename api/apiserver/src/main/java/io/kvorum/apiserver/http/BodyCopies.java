@@ -6,39 +6,50 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * Copies request and response bodies for auditing as they stream. The total size is bounded; a body that does not fit is omitted.
- * Thread-safe.
+ * Copies request and response bodies for auditing as they stream. The total size is bounded, and a client gets at most half of what
+ * the other clients leave. A body that does not fit is omitted. Thread-safe.
  */
 public final class BodyCopies {
-    private final AtomicLong left;
+    private final Map<String, Long> bytesByClient = new HashMap<>();
+    private long left;
 
     public BodyCopies(long maxBytes) {
-        this.left = new AtomicLong(maxBytes);
+        this.left = maxBytes;
     }
 
     /** @param most the maximum number of bytes to copy from this body */
-    public Copy begin(int most) {
-        return new Copy(most);
+    public Copy begin(String client, int most) {
+        return new Copy(client, most);
     }
 
-    private boolean take(int count) {
-        if (left.addAndGet(-count) >= 0) {
-            return true;
+    private synchronized boolean take(String client, int count) {
+        long held = bytesByClient.getOrDefault(client, 0L) + count;
+        if (held > left - count) {
+            return false;
         }
-        left.addAndGet(count);
-        return false;
+        bytesByClient.put(client, held);
+        left -= count;
+        return true;
+    }
+
+    private synchronized void release(String client, int count) {
+        bytesByClient.computeIfPresent(client, (_, held) -> held == count ? null : held - count);
+        left += count;
     }
 
     /** The copy of one body. Used by one thread at a time. */
     public final class Copy implements AutoCloseable {
+        private final String client;
         private final int most;
         private ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
         private boolean isCut;
 
-        private Copy(int most) {
+        private Copy(String client, int most) {
+            this.client = client;
             this.most = most;
         }
 
@@ -84,12 +95,17 @@ public final class BodyCopies {
             if (isCut) {
                 return;
             }
-            isCut = bytes.size() + count > most || !take(count);
-            if (isCut) {
-                close();
+            if (bytes.size() + count > most || !take(client, count)) {
+                cut();
             } else {
                 bytes.write(buffer, offset, count);
             }
+        }
+
+        /** Omits the body. */
+        public void cut() {
+            isCut = true;
+            close();
         }
 
         /** Returns true if the body exceeded the limit, in which case the copy is empty. */
@@ -108,7 +124,7 @@ public final class BodyCopies {
         /** Releases the copy's share of the limit. */
         @Override
         public void close() {
-            left.addAndGet(bytes.size());
+            release(client, bytes.size());
             bytes = new ByteArrayOutputStream(0);
         }
     }

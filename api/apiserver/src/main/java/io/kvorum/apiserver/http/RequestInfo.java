@@ -28,6 +28,11 @@ public record RequestInfo(
     /** The response header that identifies the request in logs and to webhooks. */
     public static final String ID_HEADER = "Audit-ID";
 
+    public RequestInfo withName(String other) {
+        return new RequestInfo(
+                verb, path, groupVersion, resource, subresource, rest, namespace, other, hasNamespacePrefix);
+    }
+
     public boolean isResourceRequest() {
         return resource != null;
     }

@@ -34,7 +34,8 @@ public final class RequestParser {
         return resource(method, path, query, version, parts.subList(behindVersion, parts.size()));
     }
 
-    private static RequestInfo nonResource(String method, String path) {
+    /** Returns the attributes of a path that names no resource. */
+    public static RequestInfo nonResource(String method, String path) {
         return new RequestInfo(method.toLowerCase(Locale.ROOT), path, null, null, "", "", "", "", false);
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.audit.AuditLog.Mode;
 import io.kvorum.apiserver.audit.Rule.Recording;
+import io.kvorum.model.Bytes;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -187,5 +188,52 @@ class AuditLogTest {
                         InstantSource.system())
                 .close();
         awaitFiles("audit-2026-01-03T00-00-00.000.log.gz", "audit.log");
+    }
+
+    private static Event eventOf(String user, String uri) {
+        Event event = event("e");
+        event.tree().put("requestURI", uri).putObject("user").put("username", user);
+        return event;
+    }
+
+    @Test
+    void floodOfOneNamespaceNeitherDropsNorDelaysTheEventsOfOthers() {
+        Hanging disk = new Hanging();
+        try (AuditLog log = new AuditLog(disk, Mode.BATCH, Format.JSON, new PrometheusRegistry())) {
+            for (int i = 0; i < 20_000; i++) {
+                log.write(eventOf("system:serviceaccount:shop:a" + i, "/"), Stage.RESPONSE_COMPLETE);
+            }
+            for (int i = 0; i < 100; i++) {
+                log.write(eventOf("jane", "/"), Stage.RESPONSE_COMPLETE);
+            }
+            disk.freed.countDown();
+        }
+
+        assertThat(disk.written
+                        .toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .limit(210)
+                        .filter(line -> line.contains("jane")))
+                .hasSize(100);
+    }
+
+    @Test
+    void largeEventsAreTruncatedBeforeAnyIsDropped() {
+        Hanging disk = new Hanging();
+        var body = new Event.Body(Bytes.utf8(" ".repeat(2 << 20) + "{}"), "application/json", false);
+        var withBodies = new Recording(Level.REQUEST, Set.of(), false);
+        try (AuditLog log = new AuditLog(disk, Mode.BATCH, Format.JSON, new PrometheusRegistry())) {
+            for (int i = 0; i < 500; i++) {
+                log.write(
+                        new Event(eventOf("jane", "/".repeat(60_000)).tree(), body, null, withBodies),
+                        Stage.RESPONSE_COMPLETE);
+            }
+            disk.freed.countDown();
+        }
+
+        List<String> lines =
+                disk.written.toString(StandardCharsets.UTF_8).lines().toList();
+        assertThat(lines.size()).isEqualTo(500);
+        assertThat(lines.getLast()).contains("jane", "audit.k8s.io/truncated").hasSizeLessThan(2000);
     }
 }

@@ -114,4 +114,12 @@ class PolicyTest {
         assertThatThrownBy(() -> Policy.read(Files.writeString(directory.resolve("old.yaml"), "kind: Policy")))
                 .hasMessageContaining("must contain a Policy of audit.k8s.io/v1");
     }
+
+    @Test
+    void subresourceWildcardAlsoMatchesTheResourceAsInUpstream() throws Exception {
+        Policy policy = policy("rules: [{level: Request, resources: [{resources: ['pods/*', '*/scale']}]}]");
+
+        assertThat(policy.of(request("GET", "/api/v1/pods"), JANE).level()).isEqualTo(Level.REQUEST);
+        assertThat(policy.of(request("GET", "/api/v1/services"), JANE).level()).isEqualTo(Level.NONE);
+    }
 }
