@@ -3,10 +3,12 @@ package io.kvorum.status.web;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.RequestAudit;
 import io.kvorum.supervisor.RequestRejected;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,6 +26,12 @@ final class AccessControl {
     record User(JsonNode info) {
         String name() {
             return info.path("username").asString("");
+        }
+
+        private RequestAudit.User audited() {
+            return new RequestAudit.User(
+                    name(),
+                    info.path("groups").valueStream().map(JsonNode::asString).toList());
         }
     }
 
@@ -62,7 +70,24 @@ final class AccessControl {
         return isAllowed(user, "resourceAttributes", access);
     }
 
-    private User authenticate(Credentials credentials) throws IOException {
+    /** Authenticates the current request and reports its user to the audit log. */
+    User authenticate(Credentials credentials) throws IOException {
+        if (!RequestAudit.isEnabled()) {
+            return review(credentials);
+        }
+        User user = review(credentials.impersonates() ? credentials.withoutImpersonation() : credentials);
+        User effective = user;
+        try {
+            if (credentials.impersonates()) {
+                effective = review(credentials);
+            }
+            return effective;
+        } finally {
+            RequestAudit.report(new RequestAudit.Identity(user.audited(), effective.audited(), Map.of()));
+        }
+    }
+
+    private User review(Credentials credentials) throws IOException {
         if (credentials.isEmpty()) {
             throw new RequestRejected(401, "the request has no credentials");
         }

@@ -12,8 +12,12 @@ final class Credentials {
     private final Headers headers = new Headers();
 
     Credentials(Exchange exchange) {
-        certificates = List.copyOf(exchange.peerCertificates());
-        exchange.requestHeaders().forEach((name, value) -> {
+        this(exchange.peerCertificates(), exchange.requestHeaders());
+    }
+
+    private Credentials(List<X509Certificate> certificates, Headers requestHeaders) {
+        this.certificates = List.copyOf(certificates);
+        requestHeaders.forEach((name, value) -> {
             String lowerCase = name.toLowerCase(Locale.ROOT);
             if (lowerCase.equals("authorization") || lowerCase.startsWith("impersonate-")) {
                 headers.add(name, value);
@@ -27,6 +31,16 @@ final class Credentials {
 
     Headers headers() {
         return Headers.copyOf(headers);
+    }
+
+    boolean impersonates() {
+        return headers.first("Impersonate-User").isPresent();
+    }
+
+    Credentials withoutImpersonation() {
+        var own = new Headers();
+        headers.first("Authorization").ifPresent(value -> own.set("Authorization", value));
+        return new Credentials(certificates, own);
     }
 
     boolean isEmpty() {

@@ -6,11 +6,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -19,6 +25,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Finds the problems of a resource. Parses one object at a time, so its memory does not grow with the cluster. Thread-safe. */
 final class ProblemScanner {
     static final int MAX_ITEMS = 25;
+
+    private record Row(String namespace, Problem problem) {}
 
     private final LocalCall supervisor;
     private final InstantSource clock;
@@ -42,19 +50,20 @@ final class ProblemScanner {
 
     private ObjectNode read(ListedResource resource, InputStream list) {
         Instant now = clock.instant();
-        var newest = new PriorityQueue<>(Problem.NEWEST_FIRST.reversed());
+        List<Row> newest = new ArrayList<>();
         int total = 0;
         ObjectReader reader = JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         try (JsonParser parser = reader.createParser(list)) {
             skipToItems(parser);
             while (parser.nextToken() == JsonToken.START_OBJECT) {
-                Optional<Problem> problem = resource.problem(reader.readTree(parser), now);
+                JsonNode object = reader.readTree(parser);
+                Optional<Problem> problem = resource.problem(object, now);
                 if (problem.isPresent()) {
                     total++;
-                    newest.add(problem.get());
+                    newest.add(new Row(object.at("/metadata/namespace").asString(""), problem.get()));
                 }
                 if (newest.size() > MAX_ITEMS) {
-                    newest.remove();
+                    removeOne(newest);
                 }
             }
         }
@@ -63,8 +72,22 @@ final class ProblemScanner {
                 .put("time", now.toString())
                 .put("total", total);
         ArrayNode items = result.putArray("items");
-        newest.stream().sorted(Problem.NEWEST_FIRST).map(Problem::json).forEach(items::add);
+        newest.stream()
+                .map(Row::problem)
+                .sorted(Problem.NEWEST_FIRST)
+                .map(Problem::json)
+                .forEach(items::add);
         return result;
+    }
+
+    /** Removes the oldest row of the namespaces with the most rows, so that one namespace cannot displace the others. */
+    private static void removeOne(List<Row> rows) {
+        Map<String, Integer> counts = new HashMap<>();
+        rows.forEach(row -> counts.merge(row.namespace(), 1, Integer::sum));
+        rows.remove(Collections.max(
+                rows,
+                Comparator.<Row>comparingInt(row -> counts.getOrDefault(row.namespace(), 0))
+                        .thenComparing(Row::problem, Problem.NEWEST_FIRST)));
     }
 
     private static void skipToItems(JsonParser parser) {

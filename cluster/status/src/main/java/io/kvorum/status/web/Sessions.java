@@ -1,6 +1,7 @@
 package io.kvorum.status.web;
 
 import io.kvorum.http.Exchange;
+import io.kvorum.http.RequestAudit;
 import io.kvorum.status.web.AccessControl.User;
 import io.kvorum.status.web.Grants.Issued;
 import io.kvorum.supervisor.RequestRejected;
@@ -57,8 +58,11 @@ final class Sessions {
                 .orElseGet(() -> new Credentials(exchange)));
     }
 
-    void close(Exchange exchange) {
-        secret(exchange, SESSION_SCHEME).ifPresent(sessions::remove);
+    void close(Exchange exchange) throws IOException {
+        Optional<Credentials> closed = secret(exchange, SESSION_SCHEME).flatMap(sessions::remove);
+        if (closed.isPresent() && RequestAudit.isEnabled()) {
+            access.authenticate(closed.get());
+        }
     }
 
     void removeExpired() {

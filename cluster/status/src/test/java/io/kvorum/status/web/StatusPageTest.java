@@ -1,5 +1,7 @@
 package io.kvorum.status.web;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.kvorum.http.RequestAudit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.http.Endpoint;
@@ -31,7 +33,8 @@ class StatusPageTest {
     private static final String SESSION = StatusPage.PATH + "/session";
 
     private volatile Instant now = Instant.parse("2026-01-01T12:00:00Z");
-    private final FakeApi api = new FakeApi();
+    private final List<String> auditedUsers = new CopyOnWriteArrayList<>();
+private final FakeApi api = new FakeApi();
     private final StatusPage page = new StatusPage(
             URI.create("https://10.0.0.1:6443"),
             new StatusPage.Sources(
@@ -75,6 +78,20 @@ class StatusPageTest {
     }
 
     @Test
+void eachAuthenticatedRequestIsReportedToTheAuditLog() throws IOException {
+String session = session();
+auditedUsers.clear();
+
+send("GET", DATA, session);
+send("GET", DATA, "Bearer wrong");
+send("DELETE", SESSION, session);
+api.permissions.clear();
+send("POST", LINK, TOKEN);
+
+assertThat(auditedUsers).containsExactly("alice", "alice", "alice");
+}
+
+@Test
     void signInLinkWorksOnlyOnce() throws IOException {
         String code = code();
 
@@ -198,9 +215,10 @@ class StatusPageTest {
                 .orElseThrow()
                 .handler()
                 .handle(new SupervisorCaller(SupervisorCaller.Role.ANONYMOUS, null), exchange);
-        Headers headers = authorization.isEmpty() ? new Headers() : new Headers().set("Authorization", authorization);
+        Endpoint audited = exchange -> RequestAudit.handle(routes, exchange, identity -> auditedUsers.add(identity.user().name()));
+Headers headers = authorization.isEmpty() ? new Headers() : new Headers().set("Authorization", authorization);
         try (var response =
-                LocalCall.to(routes, List.of()).send(method, path, headers, InputStream.nullInputStream())) {
+                LocalCall.to(audited, List.of()).send(method, path, headers, InputStream.nullInputStream())) {
             return new Response(
                     response.status(),
                     response.headers(),
