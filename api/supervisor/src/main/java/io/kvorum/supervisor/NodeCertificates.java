@@ -1,6 +1,8 @@
 package io.kvorum.supervisor;
 
+import io.kvorum.http.BodyTooLarge;
 import io.kvorum.http.Exchange;
+import io.kvorum.model.LazyTimer;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.Identity;
@@ -10,6 +12,7 @@ import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -21,16 +24,32 @@ import java.util.regex.Pattern;
 final class NodeCertificates {
     private static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
 
+    private static final int MAX_REQUEST_BYTES = 16 << 10;
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(10);
+
     private final ServerCertificates certificates;
     private final NodePasswords passwords;
+    private final ServingNames serverNames;
+    private final JoinLimit limit;
+    private final LazyTimer timer = new LazyTimer();
 
-    NodeCertificates(ServerCertificates certificates, NodePasswords passwords) {
+    NodeCertificates(
+            ServerCertificates certificates, NodePasswords passwords, ServingNames serverNames, JoinLimit limit) {
         this.certificates = certificates;
         this.passwords = passwords;
+        this.serverNames = serverNames;
+        this.limit = limit;
     }
 
     void servingKubelet(SupervisorCaller caller, Exchange exchange) throws IOException {
-        String node = nodeOf(caller, exchange);
+        respond(caller, exchange, certificates.serverCa(), () -> servingProfile(nodeOf(caller, exchange), exchange));
+    }
+
+    /**
+     * Omits the API servers' names instead of rejecting them, because an agent can have one, for example behind NAT. The DNS name
+     * localhost always remains, so no client falls back to the common name.
+     */
+    private LeafProfile servingProfile(String node, Exchange exchange) {
         List<String> names = new ArrayList<>(List.of(node, "localhost", "127.0.0.1"));
         for (String address :
                 exchange.requestHeaders().first("k3s-Node-IP").orElse("").split(",", -1)) {
@@ -38,7 +57,8 @@ final class NodeCertificates {
                 names.add(literal(address.strip()));
             }
         }
-        answer(exchange, certificates.serverCa(), LeafProfile.server(node, names));
+        names.removeIf(serverNames.reserved()::overlaps);
+        return LeafProfile.server(node, names);
     }
 
     private static String literal(String address) {
@@ -51,16 +71,19 @@ final class NodeCertificates {
     }
 
     void clientKubelet(SupervisorCaller caller, Exchange exchange) throws IOException {
-        String node = nodeOf(caller, exchange);
-        answer(exchange, certificates.clientCa(), LeafProfile.client("system:node:" + node, "system:nodes"));
+        respond(
+                caller,
+                exchange,
+                certificates.clientCa(),
+                () -> LeafProfile.client("system:node:" + nodeOf(caller, exchange), "system:nodes"));
     }
 
-    void clientKubeProxy(Exchange exchange) throws IOException {
-        answer(exchange, certificates.clientCa(), LeafProfile.client("system:kube-proxy"));
+    void clientKubeProxy(SupervisorCaller caller, Exchange exchange) throws IOException {
+        respond(caller, exchange, certificates.clientCa(), () -> LeafProfile.client("system:kube-proxy"));
     }
 
-    void clientController(Exchange exchange) throws IOException {
-        answer(exchange, certificates.clientCa(), LeafProfile.client("system:k3s-controller"));
+    void clientController(SupervisorCaller caller, Exchange exchange) throws IOException {
+        respond(caller, exchange, certificates.clientCa(), () -> LeafProfile.client("system:k3s-controller"));
     }
 
     private String nodeOf(SupervisorCaller caller, Exchange exchange) throws IOException {
@@ -93,19 +116,43 @@ final class NodeCertificates {
         return name;
     }
 
-    private static void answer(Exchange exchange, CertificateAuthority authority, LeafProfile profile)
+    private void respond(
+            SupervisorCaller caller,
+            Exchange exchange,
+            CertificateAuthority authority,
+            JoinLimit.Work<LeafProfile> profile)
             throws IOException {
-        byte[] request = exchange.method().equals("POST") ? exchange.body().readAllBytes() : new byte[0];
+        byte[] request = exchange.method().equals("POST") ? readRequest(exchange) : new byte[0];
+        Replies.text(
+                exchange, limit.run(JoinClient.of(caller, exchange), () -> sign(authority, profile.run(), request)));
+    }
+
+    private byte[] readRequest(Exchange exchange) {
+        LazyTimer.Timeout timeout = timer.schedule(BODY_TIMEOUT.toNanos(), Thread.currentThread()::interrupt);
+        try {
+            byte[] request = exchange.body().readNBytes(MAX_REQUEST_BYTES + 1);
+            if (request.length > MAX_REQUEST_BYTES) {
+                throw new BodyTooLarge(MAX_REQUEST_BYTES);
+            }
+            return request;
+        } catch (BodyTooLarge e) {
+            throw new RequestRejected(400, "the certificate request exceeds %d bytes".formatted(MAX_REQUEST_BYTES));
+        } catch (IOException e) {
+            Thread.interrupted(); // the timeout's interrupt would prevent the response
+            throw new RequestRejected(503, "the certificate request did not arrive completely; try again");
+        } finally {
+            timeout.cancel();
+        }
+    }
+
+    private static String sign(CertificateAuthority authority, LeafProfile profile, byte[] request) {
         if (request.length == 0) {
             Identity made = authority.issue(profile);
-            Replies.text(exchange, Pem.encode(made.chain()) + Pem.encode(made.key()));
-            return;
+            return Pem.encode(made.chain()) + Pem.encode(made.key());
         }
         try {
-            Replies.text(
-                    exchange,
-                    Pem.encode(authority.certify(
-                            profile, CertificateRequest.parse(request).key())));
+            return Pem.encode(
+                    authority.certify(profile, CertificateRequest.parse(request).key()));
         } catch (PkiException e) {
             throw new RequestRejected(400, String.valueOf(e.getMessage()));
         }

@@ -6,16 +6,14 @@ import io.kvorum.model.UrlHost;
 import io.kvorum.pki.Pem;
 import io.kvorum.supervisor.Route.Access;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +31,10 @@ public final class Supervisor implements Endpoint {
     private static final String DATABASE = "/db/";
     private static final String API_SERVERS = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes";
     private static final List<String> ANY_METHOD = List.of();
-    /** K3s's limits on concurrent join requests, so that many nodes starting at once do not overload the servers. */
+    /** K3s's limits on concurrent join requests. */
     private static final int READING = 20;
 
     private static final int WRITING = 10;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final SupervisorParts parts;
     private final Endpoint api;
@@ -46,8 +43,7 @@ public final class Supervisor implements Endpoint {
     /** The routes whose failure was logged, until they succeed. Nodes retry throughout an outage. */
     private final Set<String> failingRoutes = ConcurrentHashMap.newKeySet();
 
-    private final Semaphore readers = new Semaphore(READING, true);
-    private final Semaphore writers = new Semaphore(WRITING, true);
+    private final JoinLimit readers = new JoinLimit(READING);
 
     /** @param further routes that other modules add */
     public Supervisor(SupervisorParts parts, List<Route> further, Endpoint api, InstantSource clock) {
@@ -60,7 +56,8 @@ public final class Supervisor implements Endpoint {
     }
 
     private List<Route> routes() {
-        var nodes = new NodeCertificates(parts.certificates(), new NodePasswords(parts.cluster()));
+        var nodes = new NodeCertificates(
+                parts.certificates(), new NodePasswords(parts.cluster()), parts.names(), new JoinLimit(WRITING));
         List<String> get = List.of("GET");
         List<String> read = List.of("GET", "HEAD");
         return List.of(
@@ -75,23 +72,42 @@ public final class Supervisor implements Endpoint {
                 Route.of(PREFIX + "readyz", ANY_METHOD, Access.JOINING, this::ready),
                 Route.of(PREFIX + "server-ca.crt", ANY_METHOD, Access.JOINING, this::serverCa),
                 Route.of(PREFIX + "client-ca.crt", ANY_METHOD, Access.JOINING, this::clientCa),
-                Route.of(PREFIX + "config", ANY_METHOD, Access.JOINING, this::config),
-                Route.of(PREFIX + "apiservers", ANY_METHOD, Access.JOINING, this::apiServers),
+                new Route(PREFIX + "config", ANY_METHOD, Access.JOINING, this::config),
+                new Route(PREFIX + "apiservers", ANY_METHOD, Access.JOINING, this::apiServers),
                 new Route(PREFIX + "serving-kubelet.crt", ANY_METHOD, Access.JOINING, nodes::servingKubelet),
                 new Route(PREFIX + "client-kubelet.crt", ANY_METHOD, Access.JOINING, nodes::clientKubelet),
-                Route.of(PREFIX + "client-kube-proxy.crt", ANY_METHOD, Access.JOINING, nodes::clientKubeProxy),
-                Route.of(PREFIX + "client-k3s-controller.crt", ANY_METHOD, Access.JOINING, nodes::clientController),
+                new Route(PREFIX + "client-kube-proxy.crt", ANY_METHOD, Access.JOINING, nodes::clientKubeProxy),
+                new Route(PREFIX + "client-k3s-controller.crt", ANY_METHOD, Access.JOINING, nodes::clientController),
                 new Route(PREFIX + "connect", ANY_METHOD, Access.NODES, this::connect),
-                Route.of(PREFIX + "server-bootstrap", get, Access.SERVERS, this::bootstrapData));
+                new Route(PREFIX + "server-bootstrap", get, Access.SERVERS, this::bootstrapData));
     }
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        String path = exchange.path().startsWith(StaticFiles.PREFIX) ? StaticFiles.PREFIX : exchange.path();
-        if (!routes.containsKey(path) && !path.startsWith(PREFIX) && !path.startsWith(DATABASE)) {
+        dispatch(exchange, this::serve);
+    }
+
+    /** Returns this supervisor with the audit around its own routes. The API server audits the other requests. */
+    public Endpoint auditedBy(UnaryOperator<Endpoint> audit) {
+        Endpoint audited = audit.apply(this::serve);
+        return exchange -> dispatch(exchange, audited);
+    }
+
+    private void dispatch(Exchange exchange, Endpoint own) throws IOException {
+        String path = routePath(exchange);
+        if (routes.containsKey(path) || path.startsWith(PREFIX) || path.startsWith(DATABASE)) {
+            own.handle(exchange);
+        } else {
             api.handle(exchange);
-            return;
         }
+    }
+
+    private static String routePath(Exchange exchange) {
+        return exchange.path().startsWith(StaticFiles.PREFIX) ? StaticFiles.PREFIX : exchange.path();
+    }
+
+    private void serve(Exchange exchange) throws IOException {
+        String path = routePath(exchange);
         try {
             answer(path, exchange);
             if (failingRoutes.remove(path)) {
@@ -128,43 +144,20 @@ public final class Supervisor implements Endpoint {
             route.handler().handle(SupervisorCaller.ANONYMOUS, exchange);
             return;
         }
+        SupervisorAudit.reportCertificate(exchange);
         SupervisorCaller caller = authentication
                 .caller(exchange)
                 .orElseThrow(() -> new RequestRejected(
                         401,
                         "not authorized: the token is invalid or has expired; see server/token in the data directory of "
                                 + "a running server"));
+        SupervisorAudit.reportToken(caller, exchange);
         if (route == null) {
             throw new RequestRejected(404, "%s is not supported in this version".formatted(path));
         }
         route.access().require(caller, path);
         route.requireMethod(exchange);
-        if (route.access() == Access.JOINING) {
-            within(exchange, () -> route.handler().handle(caller, exchange));
-        } else {
-            route.handler().handle(caller, exchange);
-        }
-    }
-
-    private interface Work {
-        void run() throws IOException;
-    }
-
-    private void within(Exchange exchange, Work work) throws IOException {
-        Semaphore limit = exchange.method().equals("GET") ? readers : writers;
-        try {
-            if (!limit.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new RequestRejected(429, "too many nodes are joining at once; try again");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RequestRejected(503, "this server is shutting down");
-        }
-        try {
-            work.run();
-        } finally {
-            limit.release();
-        }
+        route.handler().handle(caller, exchange);
     }
 
     private void serverCa(Exchange exchange) throws IOException {
@@ -182,8 +175,8 @@ public final class Supervisor implements Endpoint {
         Replies.text(exchange, "ok");
     }
 
-    private void config(Exchange exchange) throws IOException {
-        noteAddress(exchange);
+    private void config(SupervisorCaller caller, Exchange exchange) throws IOException {
+        noteAddress(caller, exchange);
         Replies.json(
                 exchange,
                 parts.settings()
@@ -191,12 +184,12 @@ public final class Supervisor implements Endpoint {
                         .put(AgentTokenDigest.MEMBER, parts.tokens().agentMark()));
     }
 
-    private void bootstrapData(Exchange exchange) throws IOException {
-        noteAddress(exchange);
+    private void bootstrapData(SupervisorCaller caller, Exchange exchange) throws IOException {
+        noteAddress(caller, exchange);
         exchange.respond(200, "application/json", new BootstrapFiles(parts.serverDirectory()).read());
     }
 
-    /** Serves a node's tunnel. The request lasts as long as the node runs, so it does not count towards the concurrency limit. */
+    /** Serves a node's tunnel. The request lasts as long as the node runs. */
     private void connect(SupervisorCaller caller, Exchange exchange) throws IOException {
         NodeTunnels tunnels = parts.tunnels();
         if (tunnels == null) {
@@ -210,8 +203,11 @@ public final class Supervisor implements Endpoint {
     }
 
     /** Records the address that the caller used, which is the only way to learn a load balancer's address. */
-    private void noteAddress(Exchange exchange) {
-        exchange.requestHeaders().first("Host").map(Supervisor::withoutPort).ifPresent(parts.joinedBy());
+    private void noteAddress(SupervisorCaller caller, Exchange exchange) {
+        exchange.requestHeaders()
+                .first("Host")
+                .map(Supervisor::withoutPort)
+                .ifPresent(host -> parts.names().learn(host, JoinClient.of(caller, exchange)));
     }
 
     private static String withoutPort(String host) {
@@ -224,10 +220,10 @@ public final class Supervisor implements Endpoint {
     }
 
     /** Responds with the addresses of the running API servers, as {@code ["10.0.0.1:6443", ...]}. */
-    private void apiServers(Exchange exchange) throws IOException {
+    private void apiServers(SupervisorCaller caller, Exchange exchange) throws IOException {
         ArrayNode list = JsonMapper.shared().createArrayNode();
-        JsonNode slice = parts.cluster()
-                .find(API_SERVERS)
+        JsonNode slice = readers.run(
+                        JoinClient.of(caller, exchange), () -> parts.cluster().find(API_SERVERS))
                 .orElseThrow(() -> new RequestRejected(503, "the API servers are not known yet"));
         int port = slice.path("ports").path(0).path("port").asInt(6443);
         for (JsonNode endpoint : slice.path("endpoints")) {

@@ -2,6 +2,7 @@ package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
 import io.kvorum.controllers.certificates.CertificateSigners;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.KubernetesSigner;
@@ -9,7 +10,9 @@ import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Signs certificates with this server's CAs on behalf of the controllers. Thread-safe. */
 public final class ClusterSigners implements CertificateSigners {
@@ -18,10 +21,18 @@ public final class ClusterSigners implements CertificateSigners {
 
     private final CertificateAuthority serverCa;
     private final CertificateAuthority clientCa;
+    private final Supplier<ApiServerNames> serverNames;
 
+    /** Creates the signers of a control plane that has no agents. */
     public ClusterSigners(CertificateAuthority serverCa, CertificateAuthority clientCa) {
+        this(serverCa, clientCa, () -> new ApiServerNames(List.of()));
+    }
+
+    public ClusterSigners(
+            CertificateAuthority serverCa, CertificateAuthority clientCa, Supplier<ApiServerNames> serverNames) {
         this.serverCa = serverCa;
         this.clientCa = clientCa;
+        this.serverNames = serverNames;
     }
 
     @Override
@@ -34,11 +45,22 @@ public final class ClusterSigners implements CertificateSigners {
             CertificateRequest parsed = parsed(request);
             return signer.get()
                     .rejection(parsed, request.getUsages())
+                    .or(() ->
+                            signer.get() == KubernetesSigner.KUBELET_SERVING ? reservedName(parsed) : Optional.empty())
                     .<Verdict>map(Verdict.Unacceptable::new)
                     .orElseGet(() -> new Verdict.Acceptable(parsed.subjectName().commonName()));
         } catch (PkiException e) {
             return new Verdict.Unacceptable(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Optional<String> reservedName(CertificateRequest request) {
+        return request.hostNames().stream()
+                .filter(serverNames.get()::overlaps)
+                .findFirst()
+                .map(
+                        "%s is a wildcard, or a name or address of the API servers; remove it from the request"
+                                ::formatted);
     }
 
     private static CertificateRequest parsed(CertificateSigningRequestSpec request) {

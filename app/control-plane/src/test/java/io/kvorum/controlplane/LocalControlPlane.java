@@ -15,6 +15,7 @@ import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -115,7 +116,7 @@ public final class LocalControlPlane implements AutoCloseable {
             throw new OperatorError("failed to create the cluster's initial objects within %d s; see the log"
                     .formatted(START_LIMIT.toSeconds()));
         }
-        plane.startLeaderTasks(apiServer, store, (_, _, _) -> {});
+        plane.startLeaderTasks(apiServer, store, () -> new ApiServerNames(List.of()), (_, _, _) -> {});
         return new LocalControlPlane(certificates, parts, apiServer, URI.create("https://127.0.0.1:" + api.getPort()));
     }
 

@@ -10,6 +10,7 @@ import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -117,6 +118,16 @@ public final class CertificateRequest {
 
     public SubjectName subjectName() {
         return subjectName;
+    }
+
+    /** Returns the names that a TLS client may compare with its server's: the subject alternative names and every common name. */
+    public List<String> hostNames() {
+        Stream<String> commonNames = Arrays.stream(subject.getRDNs())
+                .flatMap(part -> Arrays.stream(part.getTypesAndValues()))
+                .filter(attribute -> attribute.getType().equals(BCStyle.CN))
+                .map(attribute -> attribute.getValue().toString());
+        return Stream.concat(names.stream().map(ApiServerNames::textOf), commonNames)
+                .toList();
     }
 
     X500Name subject() {

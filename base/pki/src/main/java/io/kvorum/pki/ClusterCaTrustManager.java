@@ -1,5 +1,6 @@
 package io.kvorum.pki;
 
+import io.kvorum.model.SubjectName;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -23,7 +24,10 @@ public final class ClusterCaTrustManager extends ServerOnlyTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         authorities.checkServerTrusted(chain, authType);
         Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
-        if (names == null || names.stream().noneMatch(name -> API_NAME.equals(name.get(1)))) {
+        // Earlier releases signed kubelet certificates for any name. Their subject is always the node.
+        String subject = SubjectName.of(chain[0]).commonName();
+        boolean isKubelet = subject.equals(API_NAME) || subject.startsWith("system:node:");
+        if (isKubelet || names == null || names.stream().noneMatch(name -> API_NAME.equals(name.get(1)))) {
             throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
                     + " belongs to this cluster but is not an API server certificate");
         }

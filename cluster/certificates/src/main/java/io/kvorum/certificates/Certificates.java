@@ -2,30 +2,38 @@ package io.kvorum.certificates;
 
 import io.kvorum.certificates.CertificateRenewal.Listener;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.BootstrapFiles;
+import io.kvorum.supervisor.JoinClient;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.Route.Access;
 import io.kvorum.supervisor.ServerComponent;
+import io.kvorum.supervisor.ServingNames;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the certificates and the token of a running server: renews certificates, rotates the CAs and the token, and saves the
  * bootstrap data in the store.
  */
-public final class Certificates implements ServerComponent {
+public final class Certificates implements ServerComponent, ServingNames {
     private final Settings settings;
     private final Store store;
     private final TokenRotation token;
     private final CaRotation authorities;
     private final ServingCertificate serving;
     private final SharedServingSans names;
+    private final ServerNameRecords records;
+    private final BackgroundTask publication;
     private final CertificateRenewal renewal;
     private final ShutdownStack parts = new ShutdownStack();
 
@@ -48,7 +56,11 @@ public final class Certificates implements ServerComponent {
 
     /** The dependencies. */
     public record Environment(
-            ServerCertificates certificates, Store store, PrometheusRegistry metrics, InstantSource clock) {}
+            ServerCertificates certificates,
+            Store store,
+            ServerNameRecords records,
+            PrometheusRegistry metrics,
+            InstantSource clock) {}
 
     /**
      * @param names the initial SANs of the API server certificate
@@ -67,6 +79,12 @@ public final class Certificates implements ServerComponent {
         this.authorities = new CaRotation(settings.serverDirectory(), store, token::password, clock);
         this.serving = new ServingCertificate(environment.certificates(), names, settings.isStrictAboutNames());
         this.names = parts.started("API server SANs", new SharedServingSans(store, serving));
+        this.records = environment.records();
+        this.publication = BackgroundTask.named("server-name-record")
+                .untilSuccess()
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(() -> records.publish(names));
         this.renewal = new CertificateRenewal(
                 environment.certificates(), settings.dataDirectory(), clock, environment.metrics(), listener);
     }
@@ -81,9 +99,15 @@ public final class Certificates implements ServerComponent {
         return serving.keys();
     }
 
-    /** Records that a client with a valid token reached this server by this name or address. */
-    public void joinedBy(String host) {
-        names.tell(host);
+    @Override
+    public ApiServerNames reserved() {
+        return new ApiServerNames(Stream.concat(serving.trustedNames().stream(), records.all().stream())
+                .toList());
+    }
+
+    @Override
+    public void learn(String host, JoinClient client) {
+        names.learn(host, client);
     }
 
     @Override
@@ -95,6 +119,7 @@ public final class Certificates implements ServerComponent {
 
     @Override
     public void start() {
+        publication.start();
         parts.started(
                 "bootstrap data",
                 new BootstrapDataWriter(store, new BootstrapFiles(settings.serverDirectory()), token::password));
@@ -105,6 +130,7 @@ public final class Certificates implements ServerComponent {
 
     @Override
     public void close() {
+        publication.cancel();
         parts.close();
     }
 }

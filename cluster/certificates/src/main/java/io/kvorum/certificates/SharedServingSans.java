@@ -6,10 +6,12 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.PkiException;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
+import io.kvorum.supervisor.JoinClient;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,23 +41,39 @@ public final class SharedServingSans implements AutoCloseable {
                 .start(this::poll);
     }
 
-    private void poll() {
+    void poll() {
         var all = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
         store.range(all, Consistency.SERIALIZABLE)
                 .answer()
                 .items()
-                .forEach(item -> certificate.learn(item.key().bytes().utf8().substring(PREFIX.length())));
+                .forEach(item -> certificate.learn(
+                        ApiServerNames.canonical(item.key().bytes().utf8().substring(PREFIX.length())),
+                        decode(item.value())));
+    }
+
+    private static Bytes encode(JoinClient client) {
+        return Bytes.utf8("%s %s %s".formatted(client.isTrusted(), client.address(), client.id()));
+    }
+
+    private static JoinClient decode(Bytes value) {
+        String[] fields = value.utf8().split(" ", 3);
+        return fields.length == 3
+                ? new JoinClient(fields[2], fields[1], Boolean.parseBoolean(fields[0]))
+                : ServingCertificate.UNKNOWN;
     }
 
     /** Records that a client with a valid token used this name or address. */
-    void tell(String host) {
-        if (!certificate.learn(host)) {
+    void learn(String name, JoinClient client) {
+        String host = ApiServerNames.canonical(name);
+        if (!certificate.learn(host, client)) {
             return;
         }
         Key key = Key.of(PREFIX + host);
         try {
             store.txn(new Operation.Txn(
-                    List.of(Compare.isMissing(key)), List.of(new Operation.Put(key, Bytes.EMPTY)), List.of()));
+                    client.isTrusted() ? List.of() : List.of(Compare.isMissing(key)),
+                    List.of(new Operation.Put(key, encode(client))),
+                    List.of()));
         } catch (StoreException e) {
             LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to share a SAN with the other servers");
         }

@@ -48,6 +48,9 @@ public final class NodeBootstrap {
     private final InstantSource clock;
     private final CountDownLatch closing;
 
+    /** True if the serving certificate lacks an address of this node and no server has replaced it since the start. */
+    private boolean isServingOutdated;
+
     /**
      * @param authorities the cluster's server CAs
      * @param balancer the node's local load balancer
@@ -100,7 +103,7 @@ public final class NodeBootstrap {
                     kubelet,
                     new ReloadableKeyManager(identity(client, kubeProxy(), clients, kubelet)),
                     new ReloadableKeyManager(identity(client, controller(), clients, kubelet)),
-                    new ReloadableKeyManager(identity(client, serving(), servings, kubelet)),
+                    new ReloadableKeyManager(servingIdentity(client, servings, kubelet)),
                     serverAuthorities,
                     clientAuthorities);
         }
@@ -124,6 +127,34 @@ public final class NodeBootstrap {
                 new JoinRetry(closing).until("the client CA", () -> client.text(PAGES + "client-ca.crt", withToken()));
         AtomicFile.write(file, pem, "rw-r--r--");
         return Pem.certificates(file);
+    }
+
+    /**
+     * Returns the serving certificate. A stored one lacks an address if the address has changed, or if the API servers use it too. The
+     * node then requests another certificate once, but does not wait for a server.
+     */
+    private Identity servingIdentity(SupervisorClient client, X509Certificate authority, KeyManager kubelet)
+            throws InterruptedException {
+        Leaf leaf = serving();
+        var files = new NodeCertificateFiles(node.directory(), leaf.file());
+        Optional<Identity> stored = files.present(authority, leaf.commonName(), List.of(), clock.instant());
+        if (stored.isEmpty()) {
+            return identity(client, leaf, authority, kubelet);
+        }
+        if (NodeCertificateFiles.holds(stored.get().certificate(), leaf.names())) {
+            return stored.get();
+        }
+        try {
+            Identity fresh = missing(client, leaf, kubelet);
+            files.write(fresh);
+            return fresh;
+        } catch (IOException | SupervisorRejected e) {
+            LOG.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to request a serving certificate, starting with the stored one");
+            isServingOutdated = true;
+            return stored.get();
+        }
     }
 
     /** @param kubelet the node's existing client certificate; null if it has none */
@@ -178,7 +209,13 @@ public final class NodeBootstrap {
         headers.put("k3s-Node-IP", String.join(",", node.addresses()));
         byte[] pem = client.post(
                 PAGES + leaf.page(), headers, CertificateRequest.of(keys, leaf.commonName()), SIGNING_LIMIT);
-        return new Identity(keys.getPrivate(), Pem.certificatesIn(new String(pem, StandardCharsets.UTF_8)));
+        var identity = new Identity(keys.getPrivate(), Pem.certificatesIn(new String(pem, StandardCharsets.UTF_8)));
+        if (!NodeCertificateFiles.holds(identity.certificate(), leaf.names())) {
+            LOG.atWarn()
+                    .addKeyValue("address", leaf.names())
+                    .log("the kubelet's certificate omits an address that the API servers also use");
+        }
+        return identity;
     }
 
     private SortedMap<String, String> withToken() {
@@ -243,6 +280,7 @@ public final class NodeBootstrap {
             renewed += renew(client, kubeProxy(), credentials.kubeProxy());
             renewed += renew(client, controller(), credentials.controller());
             renewed += renew(client, serving(), credentials.kubeletServing());
+            isServingOutdated = false;
         } catch (IOException | RuntimeException failure) {
             Stream.of(
                             credentials.kubelet(),
@@ -257,7 +295,8 @@ public final class NodeBootstrap {
     }
 
     private int renew(SupervisorClient client, Leaf leaf, ReloadableKeyManager shown) throws IOException {
-        if (!NodeCertificateFiles.isDue(shown.identity(), clock.instant())) {
+        boolean isOutdated = isServingOutdated && leaf.equals(serving());
+        if (!isOutdated && !NodeCertificateFiles.isDue(shown.identity(), clock.instant())) {
             return 0;
         }
         Identity fresh = renewed(client, leaf);

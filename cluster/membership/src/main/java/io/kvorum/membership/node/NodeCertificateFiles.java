@@ -2,6 +2,7 @@ package io.kvorum.membership.node;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.SubjectName;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
@@ -61,7 +62,7 @@ final class NodeCertificateFiles {
         return SubjectName.of(leaf).commonName().equals(commonName);
     }
 
-    private static boolean holds(X509Certificate leaf, List<String> names) {
+    static boolean holds(X509Certificate leaf, List<String> names) {
         try {
             Collection<List<?>> present = leaf.getSubjectAlternativeNames();
             return names.isEmpty()
@@ -69,7 +70,9 @@ final class NodeCertificateFiles {
                             && present.stream()
                                     .map(each -> String.valueOf(each.get(1)))
                                     .toList()
-                                    .containsAll(names));
+                                    .containsAll(names.stream()
+                                            .map(ApiServerNames::canonical)
+                                            .toList()));
         } catch (CertificateParsingException damaged) {
             return false;
         }

@@ -27,6 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A supervisor that serves the join endpoints with real keys over TLS, and records each request and its caller. */
 final class FakeSupervisor implements AutoCloseable {
+    /** An address that serving certificates omit. */
+    static final String SERVER_ADDRESS = "10.0.0.1";
+
     private static final String SETTINGS = """
             {"ClusterIPRange":{"IP":"10.42.0.0","Mask":"//8AAA=="},
              "ServiceIPRange":{"IP":"10.43.0.0","Mask":"//8AAA=="},
@@ -117,7 +120,11 @@ final class FakeSupervisor implements AutoCloseable {
                 sign(exchange, clientCa, LeafProfile.client("system:k3s-controller"));
             case "/v1-k3s/serving-kubelet.crt" -> {
                 String address = exchange.requestHeaders().first("k3s-Node-IP").orElseThrow();
-                sign(exchange, serverCa, LeafProfile.server(node, List.of(node, address)));
+                sign(
+                        exchange,
+                        serverCa,
+                        LeafProfile.server(
+                                node, address.equals(SERVER_ADDRESS) ? List.of(node) : List.of(node, address)));
             }
             default -> text(exchange, 404, "no such page");
         }

@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeBootstrapTest {
@@ -247,5 +248,35 @@ class NodeBootstrapTest {
 
     private static String mode(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    @Timeout(20)
+    void nodeWhoseAddressIsOmittedNeitherRenewsInALoopNorNeedsAServerToStart() throws Exception {
+        NodeBootstrap first = bootstrapAt(FakeSupervisor.SERVER_ADDRESS);
+        NodeCredentials before = first.credentials();
+        assertThat(first.renew(before)).isZero();
+        NodeBootstrap second = bootstrapAt(FakeSupervisor.SERVER_ADDRESS);
+        server.close();
+
+        assertThat(second.credentials().kubeletServing().identity().certificate())
+                .isEqualTo(before.kubeletServing().identity().certificate());
+    }
+
+    @Test
+    void nodeThatStartedWithoutACertificateForItsNewAddressRequestsOneLater() throws Exception {
+        bootstrapAt("10.0.0.7").credentials();
+        server.reject(1);
+        NodeBootstrap moved = bootstrapAt("10.0.0.8");
+        NodeCredentials credentials = moved.credentials();
+
+        assertThat(moved.renew(credentials)).isOne();
+        assertThat(moved.renew(credentials)).isZero();
+        assertThat(names(credentials.kubeletServing().identity())).contains("10.0.0.8");
+    }
+
+    private NodeBootstrap bootstrapAt(String address) {
+        return new NodeBootstrap(
+                node(address), server.token(), server.serverCa().chain(), NOBODY, clock, closing);
     }
 }
