@@ -19,10 +19,12 @@ import io.kvorum.apiserver.authz.AccessReviews;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.authz.ImpersonationAuthorizer;
+import io.kvorum.apiserver.authz.NodeSecrets;
 import io.kvorum.apiserver.bootstrap.Bootstrap;
 import io.kvorum.apiserver.bootstrap.DefaultPolicy;
 import io.kvorum.apiserver.bootstrap.LocalApiServices;
 import io.kvorum.apiserver.cluster.ClusterObjects;
+import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.cluster.RegistryObjects;
 import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.discovery.NonResourceHandler;
@@ -49,11 +51,15 @@ import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.model.Revision;
+import io.kvorum.pki.revocation.NodeBinding;
+import io.kvorum.pki.revocation.RevokedNodes;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * The Kubernetes API server. Serves an HTTPS listener, in-process calls, or both. Start and close it once; each request runs on its own
@@ -127,11 +133,19 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 objects,
                 services,
                 parts.kubeletTls(),
+                this::isRevokedKubelet,
                 parts.tunnels(),
                 config.admission().allowsLoopbackEndpoints());
         Delegates delegates = new Delegates(
                 tokenIssuer(objects),
-                connections::connect,
+                (request, exchange, pod) -> {
+                    String node = pod.path("spec").path("nodeName").asString("");
+                    if (!node.isEmpty()
+                            && objects.find(KnownResources.NODES, "", node).isPresent()) {
+                        exchange.connection().ifPresent(open -> open.tag(RevokedNodes.connectionTag(node)));
+                    }
+                    connections.connect(request, exchange, pod);
+                },
                 this::requireCreation,
                 new ServerMemory(parts.registry(), config.limits().heap(), parts.metrics(), parts.clock()),
                 new WatchMetrics(families, parts.registry().kinds()),
@@ -159,6 +173,17 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 pages(),
                 connections,
                 resources);
+    }
+
+    /** A server that reuses a revoked name is exempt, because it issues its own certificate, without a generation. */
+    private boolean isRevokedKubelet(String node, X509Certificate certificate) {
+        return revokedNodes().rejectsCertificate(node, certificate)
+                && (NodeBinding.of(certificate).isPresent()
+                        || objects.find(KnownResources.NODES, "", node)
+                                .filter(found -> found.path("metadata")
+                                        .path("labels")
+                                        .has("node-role.kubernetes.io/control-plane"))
+                                .isEmpty());
     }
 
     private TokenIssuer tokenIssuer(ClusterObjects objects) {
@@ -250,6 +275,21 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     public void serveToo(String group, String version, Endpoint endpoint) {
         aggregatedApis.serveHere(new GroupVersion(group, version), endpoint);
         localApis.addEmbedded(new GroupVersion(group, version));
+    }
+
+    /** Returns the revocations that this server enforces. The caller keeps them up to date. */
+    public RevokedNodes revokedNodes() {
+        return authenticator.revokedNodes();
+    }
+
+    /** See {@link NodeSecrets#readableBy}. */
+    public SortedMap<String, String> secretsReadableBy(String node) {
+        return new NodeSecrets(authorizer, objects).readableBy(node);
+    }
+
+    /** Adds the requests of an endpoint outside the Kubernetes API to the audit log. */
+    public Endpoint audited(Endpoint endpoint) {
+        return parts.audit().around(endpoint);
     }
 
     /** Returns true if every stage is ready. */

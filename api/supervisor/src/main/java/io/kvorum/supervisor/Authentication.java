@@ -43,6 +43,17 @@ final class Authentication {
         return Optional.empty();
     }
 
+    /** Names the token of an authenticated request: {@code server}, {@code agent} or {@code bootstrap:ID}; empty if it has none. */
+    static String tokenName(Exchange exchange, JoinTokens tokens) {
+        String header = exchange.requestHeaders().first("Authorization").orElse("");
+        String value = header.substring(header.indexOf(' ') + 1).strip();
+        if (!header.toLowerCase(Locale.ROOT).startsWith(BASIC)) {
+            return header.isEmpty() ? "" : "bootstrap:" + value.substring(0, value.indexOf('.'));
+        }
+        String pair = new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
+        return tokens.isServers(pair.substring(pair.indexOf(':') + 1)) ? "server" : "agent";
+    }
+
     private Optional<SupervisorCaller> byPassword(String encoded) {
         String pair;
         try {
@@ -62,7 +73,7 @@ final class Authentication {
     }
 
     /** Identifies the caller by its client certificate, whose chain the listener has already verified. */
-    private static Optional<SupervisorCaller> byCertificate(Exchange exchange) {
+    static Optional<SupervisorCaller> byCertificate(Exchange exchange) {
         if (exchange.peerCertificates().isEmpty()) {
             return Optional.empty();
         }

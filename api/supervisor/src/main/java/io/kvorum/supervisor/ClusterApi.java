@@ -64,6 +64,14 @@ public final class ClusterApi {
                 .expectSuccess();
     }
 
+    /** Applies a JSON merge patch. A missing object is not an error. */
+    public void patch(String path, ObjectNode patch) throws IOException {
+        Answer answer = send("PATCH", path, patch, new Headers().set("Content-Type", "application/merge-patch+json"));
+        if (answer.status() != 404) {
+            answer.expectSuccess();
+        }
+    }
+
     /** Deletes the object. A missing object is not an error. */
     public void delete(String path) throws IOException {
         Answer answer = send("DELETE", path, null);

@@ -10,46 +10,45 @@ import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Signs node certificates. From a CSR only the public key is used; the caller's identity determines the subject. Without a CSR, a key is
  * generated and appended to the certificate, as old K3s agents expect. Thread-safe.
  */
 final class NodeCertificates {
-    private static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
-
     private static final int MAX_REQUEST_BYTES = 16 << 10;
     private static final Duration BODY_TIMEOUT = Duration.ofSeconds(10);
 
     private final ServerCertificates certificates;
-    private final NodePasswords passwords;
+    private final NodeIdentities identities;
     private final ServingNames serverNames;
     private final JoinLimit limit;
     private final LazyTimer timer = new LazyTimer();
 
     NodeCertificates(
-            ServerCertificates certificates, NodePasswords passwords, ServingNames serverNames, JoinLimit limit) {
+            ServerCertificates certificates, NodeIdentities identities, ServingNames serverNames, JoinLimit limit) {
         this.certificates = certificates;
-        this.passwords = passwords;
+        this.identities = identities;
         this.serverNames = serverNames;
         this.limit = limit;
     }
 
     void servingKubelet(SupervisorCaller caller, Exchange exchange) throws IOException {
-        respond(caller, exchange, certificates.serverCa(), () -> servingProfile(nodeOf(caller, exchange), exchange));
+        respond(caller, exchange, certificates.serverCa(), () -> servingProfile(identities.verify(exchange), exchange));
     }
 
     /**
      * Omits the API servers' names instead of rejecting them, because an agent can have one, for example behind NAT. The DNS name
      * localhost always remains, so no client falls back to the common name.
      */
-    private LeafProfile servingProfile(String node, Exchange exchange) {
+    private LeafProfile servingProfile(NodeBinding binding, Exchange exchange) {
+        String node = binding.node();
         List<String> names = new ArrayList<>(List.of(node, "localhost", "127.0.0.1"));
         for (String address :
                 exchange.requestHeaders().first("k3s-Node-IP").orElse("").split(",", -1)) {
@@ -58,6 +57,7 @@ final class NodeCertificates {
             }
         }
         names.removeIf(serverNames.reserved()::overlaps);
+        names.add(binding.uri());
         return LeafProfile.server(node, names);
     }
 
@@ -71,49 +71,15 @@ final class NodeCertificates {
     }
 
     void clientKubelet(SupervisorCaller caller, Exchange exchange) throws IOException {
-        respond(
-                caller,
-                exchange,
-                certificates.clientCa(),
-                () -> LeafProfile.client("system:node:" + nodeOf(caller, exchange), "system:nodes"));
+        respond(caller, exchange, certificates.clientCa(), () -> identities.kubelet(exchange));
     }
 
     void clientKubeProxy(SupervisorCaller caller, Exchange exchange) throws IOException {
-        respond(caller, exchange, certificates.clientCa(), () -> LeafProfile.client("system:kube-proxy"));
+        respond(caller, exchange, certificates.clientCa(), () -> identities.shared("system:kube-proxy", exchange));
     }
 
     void clientController(SupervisorCaller caller, Exchange exchange) throws IOException {
-        respond(caller, exchange, certificates.clientCa(), () -> LeafProfile.client("system:k3s-controller"));
-    }
-
-    private String nodeOf(SupervisorCaller caller, Exchange exchange) throws IOException {
-        String name = exchange.requestHeaders().first("k3s-Node-Name").orElse("");
-        if (!NODE_NAME.matcher(name).matches()) {
-            throw new RequestRejected(
-                    400, "the header k3s-Node-Name must contain the node name, not \"%s\"".formatted(name));
-        }
-        if (caller.nodeName() != null) {
-            if (!caller.nodeName().equals(name)) {
-                throw new RequestRejected(
-                        403,
-                        "the certificate belongs to node %s, which cannot request certificates for %s"
-                                .formatted(caller.nodeName(), name));
-            }
-            return name;
-        }
-        String password = exchange.requestHeaders().first("k3s-Node-Password").orElse("");
-        if (password.isEmpty()) {
-            throw new RequestRejected(400, "the header k3s-Node-Password is missing");
-        }
-        if (!passwords.admits(name, password)) {
-            throw new RequestRejected(
-                    403,
-                    "node password rejected: another host has joined as %s. Give this host a unique name "
-                                    .formatted(name)
-                            + "(--node-name or --with-node-id), or delete the Node %s if the other host no longer exists"
-                                    .formatted(name));
-        }
-        return name;
+        respond(caller, exchange, certificates.clientCa(), () -> identities.shared("system:k3s-controller", exchange));
     }
 
     private void respond(

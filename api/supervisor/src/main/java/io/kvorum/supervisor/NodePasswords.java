@@ -16,44 +16,68 @@ import tools.jackson.databind.node.ObjectNode;
 public final class NodePasswords {
     private static final String SECRETS = "/api/v1/namespaces/kube-system/secrets";
 
+    private static final String JOIN_TOKEN = "join-token";
+
     private final ClusterApi cluster;
 
     public NodePasswords(ClusterApi cluster) {
         this.cluster = cluster;
     }
 
+    /** Returns true if the name belongs to the host with this password, whose join token is not known. */
+    public boolean admits(String nodeName, String password) throws IOException {
+        return admits(nodeName, password, "");
+    }
+
     /**
-     * Records a new node's password, or verifies it. The password of a deleted node is ignored, so that a replacement host can take its
-     * name.
+     * Verifies a node's password, or records it if the name has none and is not a server's. As in K3s, an administrator can delete
+     * an agent's password to let a reinstalled host join.
      *
-     * @return whether the name belongs to this node
+     * @param joinToken the name of the caller's token
      * @throws IOException if the API is unavailable
      */
-    public boolean admits(String nodeName, String password) throws IOException {
-        String name = secretName(nodeName);
-        Optional<ObjectNode> known = cluster.find(SECRETS + "/" + name);
-        if (known.isPresent() && fits(known.get(), password)) {
-            return true;
-        }
+    boolean admits(String nodeName, String password, String joinToken) throws IOException {
+        Optional<ObjectNode> known = find(nodeName);
         if (known.isPresent()) {
-            if (cluster.find("/api/v1/nodes/" + nodeName).isPresent()) {
-                return false;
-            }
-            cluster.delete(SECRETS + "/" + name);
+            return fits(known.get(), password);
         }
-        if (cluster.create(SECRETS, secret(name, NodePasswordHash.of(password)))) {
-            return true;
+        if (isServer(nodeName)) {
+            return false;
         }
-        return cluster.find(SECRETS + "/" + name)
-                .map(secret -> fits(secret, password))
-                .orElse(false);
+        return cluster.create(SECRETS, secret(nodeName, password, joinToken))
+                || find(nodeName).filter(secret -> fits(secret, password)).isPresent();
+    }
+
+    /**
+     * Returns the token with which an agent got this name: {@code server}, {@code agent}, {@code bootstrap:ID}, or the empty string if it
+     * was not recorded. The result is empty if the name has no password.
+     */
+    public Optional<String> joinToken(String nodeName) throws IOException {
+        return find(nodeName).map(secret -> value(secret, JOIN_TOKEN));
+    }
+
+    /** Returns true if the Node has the control plane label, which only servers and administrators can set. */
+    public boolean isServer(String nodeName) throws IOException {
+        return cluster.find("/api/v1/nodes/" + nodeName)
+                .filter(node -> node.path("metadata").path("labels").has("node-role.kubernetes.io/control-plane"))
+                .isPresent();
     }
 
     /** Overwrites the password of a node name, for a trusted host. */
     public void replace(String nodeName, String password) throws IOException {
-        String name = secretName(nodeName);
-        cluster.delete(SECRETS + "/" + name);
-        cluster.create(SECRETS, secret(name, NodePasswordHash.of(password)));
+        ObjectNode secret = secret(nodeName, password, "");
+        delete(nodeName);
+        if (!cluster.create(SECRETS, secret)) {
+            throw new IOException("another host has registered a password for node " + nodeName);
+        }
+    }
+
+    public void delete(String nodeName) throws IOException {
+        cluster.delete(SECRETS + "/" + secretName(nodeName));
+    }
+
+    private Optional<ObjectNode> find(String nodeName) throws IOException {
+        return cluster.find(SECRETS + "/" + secretName(nodeName));
     }
 
     private static String secretName(String nodeName) {
@@ -61,19 +85,29 @@ public final class NodePasswords {
     }
 
     private static boolean fits(ObjectNode secret, String password) {
-        byte[] hash =
-                Base64.getDecoder().decode(secret.path("data").path("hash").asString(""));
-        return NodePasswordHash.fits(new String(hash, StandardCharsets.UTF_8), password);
+        return NodePasswordHash.fits(value(secret, "hash"), password);
     }
 
-    private static ObjectNode secret(String name, String hash) {
+    private static String value(ObjectNode secret, String key) {
+        return new String(
+                Base64.getDecoder().decode(secret.path("data").path(key).asString("")), StandardCharsets.UTF_8);
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ObjectNode secret(String nodeName, String password, String joinToken) {
         ObjectNode secret = JsonMapper.shared().createObjectNode();
         secret.put("apiVersion", "v1")
                 .put("kind", "Secret")
                 .put("immutable", true)
                 .put("type", "Opaque");
-        secret.putObject("metadata").put("name", name).put("namespace", "kube-system");
-        secret.putObject("data").put("hash", Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.UTF_8)));
+        secret.putObject("metadata").put("name", secretName(nodeName)).put("namespace", "kube-system");
+        ObjectNode data = secret.putObject("data").put("hash", base64(NodePasswordHash.of(password)));
+        if (!joinToken.isEmpty()) {
+            data.put(JOIN_TOKEN, base64(joinToken));
+        }
         return secret;
     }
 }

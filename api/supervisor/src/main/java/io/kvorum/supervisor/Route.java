@@ -19,11 +19,13 @@ public record Route(String path, List<String> methods, Access access, Handler ha
     public enum Access {
         /** No credentials. */
         ANYBODY(EnumSet.noneOf(Role.class), ""),
-        /** Joining or joined nodes. The concurrency limit lets a whole site start at once. */
+        /** Joining or joined nodes. */
         JOINING(EnumSet.complementOf(EnumSet.of(Role.ANONYMOUS)), ""),
         NODES(EnumSet.of(Role.NODE), "requires a node's client certificate"),
         /** Only servers may get the CA keys, and the token that decrypts them. */
         SERVERS(EnumSet.of(Role.SERVER), "is only for servers; join with the server token, not the agent token"),
+        /** Excludes the server token, which agents often have. */
+        ADMINISTRATORS(EnumSet.of(Role.ADMINISTRATOR), "requires an administrator's client certificate"),
         /** The operations of server commands, such as snapshots. */
         SERVERS_AND_ADMINISTRATORS(EnumSet.of(Role.SERVER, Role.ADMINISTRATOR), SERVERS.rejection);
 

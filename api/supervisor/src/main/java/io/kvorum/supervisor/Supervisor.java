@@ -57,7 +57,7 @@ public final class Supervisor implements Endpoint {
 
     private List<Route> routes() {
         var nodes = new NodeCertificates(
-                parts.certificates(), new NodePasswords(parts.cluster()), parts.names(), new JoinLimit(WRITING));
+                parts.certificates(), new NodeIdentities(parts), parts.names(), new JoinLimit(WRITING));
         List<String> get = List.of("GET");
         List<String> read = List.of("GET", "HEAD");
         return List.of(

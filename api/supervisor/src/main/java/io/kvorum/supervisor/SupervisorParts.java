@@ -1,9 +1,9 @@
 package io.kvorum.supervisor;
 
 import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.revocation.RevokedNodes;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param serverDirectory {@code <data-dir>/server}
  * @param isReady whether this server's API is ready
- * @param joinedBy receives the host name or address at which a caller with a valid token reached this server
  * @param tunnels accepts node tunnels; null if they are disabled
  */
 public record SupervisorParts(
@@ -21,5 +20,6 @@ public record SupervisorParts(
         ClusterApi cluster,
         ClusterSettings settings,
         BooleanSupplier isReady,
-        Consumer<String> joinedBy,
-        @Nullable NodeTunnels tunnels) {}
+        ServingNames names,
+        @Nullable NodeTunnels tunnels,
+        RevokedNodes revoked) {}

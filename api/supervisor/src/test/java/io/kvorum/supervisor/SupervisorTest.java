@@ -2,17 +2,24 @@ package io.kvorum.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.http.Endpoint;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.RequestAudit;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.revocation.RevokedNodes;
 import io.kvorum.supervisor.StoreMembers.JoinRejected;
+import io.kvorum.supervisor.StoreMembers.StoreMember;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +33,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -72,8 +86,25 @@ class SupervisorTest {
                                 true,
                                 new TreeMap<>(Map.of("cluster-cidr", "10.42.0.0/16"))),
                         () -> true,
-                        learned::add,
-                        tunnels),
+                        new ServingNames() {
+                            @Override
+                            public ApiServerNames reserved() {
+                                return new ApiServerNames(List.of(
+                                        "localhost",
+                                        "127.0.0.1",
+                                        "10.0.0.1",
+                                        "fd00::1",
+                                        "kubernetes.default",
+                                        "*.API.example"));
+                            }
+
+                            @Override
+                            public void learn(String host, JoinClient client) {
+                                learned.add(host);
+                            }
+                        },
+                        tunnels,
+                        new RevokedNodes()),
                 further(),
                 api,
                 CLOCK);
@@ -227,6 +258,90 @@ class SupervisorTest {
         assertThat(Pem.certificatesIn(serving.body()).getFirst().toString()).contains("10.0.0.9", "h2");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "h2, 10.0.0.9, h2 10.0.0.9",
+        "h2, '10.0.0.1,10.0.0.9', h2 10.0.0.9",
+        "h2, '::ffff:10.0.0.1,10.1,FD00:0::1', h2",
+        "kubernetes.default, 10.0.0.9, 10.0.0.9",
+        "eu.api.example, 10.0.0.9, 10.0.0.9",
+        "010.0.0.1, 10.0.0.9, 10.0.0.9"
+    })
+    void servingCertificateOmitsTheNamesOfApiServers(String node, String addresses, String expected) throws Exception {
+        Headers headers = new Headers().set("k3s-Node-Name", node).set("k3s-Node-IP", addresses);
+        byte[] request = CertificateRequest.of(CertificateAuthority.newKeys(), node);
+
+        Answer response = call("POST", "/v1-k3s/serving-kubelet.crt", headers, request, kubeletCertificate(node));
+
+        assertThat(Pem.certificatesIn(response.body()).getFirst().getSubjectAlternativeNames())
+                .extracting(name -> name.get(1).toString())
+                .containsExactlyInAnyOrder(("localhost 127.0.0.1 kvorum://node/" + node + "/ " + expected).split(" "));
+    }
+
+    private static X509Certificate kubeletCertificate(String node) {
+        return certificates
+                .clientCa()
+                .issue(LeafProfile.client("system:node:" + node, "system:nodes"))
+                .certificate();
+    }
+
+    @Test
+    void stalledBodiesHoldNoSeatsAndTimeOut() throws Exception {
+        var reading = new CountDownLatch(30);
+        InputStream stalled = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                return read(new byte[1], 0, 1);
+            }
+
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                reading.countDown();
+                try {
+                    new CountDownLatch(1).await();
+                    return -1;
+                } catch (InterruptedException e) {
+                    throw new InterruptedIOException();
+                }
+            }
+        };
+        List<FutureTask<LocalCall.Response>> requests = Stream.generate(() ->
+                        new FutureTask<>(() -> LocalCall.to(supervisor, List.of())
+                                .send("POST", "/v1-k3s/client-kube-proxy.crt", headers("node", "for-agents"), stalled)))
+                .limit(30)
+                .toList();
+        requests.forEach(Thread::startVirtualThread);
+        assertThat(reading.await(30, TimeUnit.SECONDS)).isTrue();
+
+        assertThat(post("/v1-k3s/client-kube-proxy.crt", "h2", "secret", new byte[0])
+                        .status())
+                .isEqualTo(200);
+        assertThat(requests).noneMatch(FutureTask::isDone);
+        assertThat(requests)
+                .allSatisfy(request -> assertThat(request.get().status()).isEqualTo(503));
+    }
+
+    @Test
+    void usersAreReportedToTheAuditLogWithoutTheirSecrets() throws IOException {
+        api.objects.put(SECRETS + "/bootstrap-token-abcdef", bootstrapToken("2026-05-02T00:00:00Z"));
+        List<String> users = new CopyOnWriteArrayList<>();
+        Endpoint audited = supervisor.auditedBy(routes -> exchange -> RequestAudit.handle(
+                routes, exchange, identity -> users.add(identity.user().name())));
+
+        for (Headers headers : List.of(
+                headers("server", "for-servers"),
+                headers("node", "for-agents"),
+                headers("node", "wrong"),
+                headers("", "abcdef.0123456789abcdef"),
+                headers())) {
+            LocalCall.to(audited, List.of(kubeletCertificate("h2")))
+                    .send("GET", "/db/info", headers, InputStream.nullInputStream())
+                    .close();
+        }
+
+        assertThat(users).containsExactly("server", "node", "system:bootstrap:abcdef", "system:node:h2");
+    }
+
     @Test
     void oldAgentWithoutACsrAlsoGetsAKey() throws IOException {
         Answer answer = call("GET", "/v1-k3s/client-kube-proxy.crt", headers("node", "for-agents"), new byte[0]);
@@ -235,7 +350,7 @@ class SupervisorTest {
     }
 
     @Test
-    void nodeNameIsBoundToItsFirstPasswordWhileTheNodeExists() throws IOException {
+    void nodeNameIsBoundToItsFirstPasswordUntilItsSecretIsDeleted() throws IOException {
         byte[] request = CertificateRequest.of(CertificateAuthority.newKeys(), "h2");
         assertThat(post("/v1-k3s/client-kubelet.crt", "h2", "secret", request).status())
                 .isEqualTo(200);
@@ -250,8 +365,30 @@ class SupervisorTest {
 
         api.objects.remove("/api/v1/nodes/h2");
         assertThat(post("/v1-k3s/client-kubelet.crt", "h2", "other", request).status())
+                .as("the first host may not have registered yet")
+                .isEqualTo(403);
+
+        api.objects.remove(SECRETS + "/h2.node-password.k3s");
+        assertThat(post("/v1-k3s/client-kubelet.crt", "h2", "other", request).status())
                 .as("the machine was replaced")
                 .isEqualTo(200);
+    }
+
+    @Test
+    void nodeWithoutAPasswordSecretCanBeClaimedUnlessItIsAServer() throws IOException {
+        ObjectNode server = JsonMapper.shared().createObjectNode();
+        server.putObject("metadata").putObject("labels").put("node-role.kubernetes.io/control-plane", "true");
+        api.objects.put("/api/v1/nodes/h1", server);
+        api.objects.put("/api/v1/nodes/h2", JsonMapper.shared().createObjectNode());
+
+        for (String leaf : List.of("client-kubelet", "serving-kubelet")) {
+            assertThat(post("/v1-k3s/" + leaf + ".crt", "h1", "any", new byte[0])
+                            .status())
+                    .isEqualTo(403);
+            assertThat(post("/v1-k3s/" + leaf + ".crt", "h2", "any", new byte[0])
+                            .status())
+                    .isEqualTo(200);
+        }
     }
 
     @Test

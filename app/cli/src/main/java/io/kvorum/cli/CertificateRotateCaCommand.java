@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -49,11 +50,30 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
                             + "and rejoin with a new token")
     private boolean isForced;
 
+    @Option(
+            names = "--discard-current",
+            description =
+                    "Generate new CAs and a new service account key, and stop trusting the current ones. Use it after "
+                            + "a server was compromised; all nodes must then restart")
+    private boolean discardsCurrent;
+
     @Override
     public Integer call() {
         Logging.start(false);
         var admin = new CaRotationClient(dataDirectory.resolve("server"), server, InstantSource.system());
         Path given = path;
+        if (discardsCurrent) {
+            if (given != null) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "--discard-current cannot be combined with --path; use --force");
+            }
+            admin.replaceAll();
+            spec.commandLine()
+                    .getOut()
+                    .println(
+                            "certificates saved to datastore; restart all nodes as described in docs/operating/stolen-host.md");
+            return 0;
+        }
         if (given == null) {
             admin.rotate();
         } else {

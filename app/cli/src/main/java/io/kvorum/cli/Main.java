@@ -91,6 +91,7 @@ public final class Main implements Runnable {
         commands.put("status", StatusCommand.class);
         commands.put("doctor", DoctorCommand.class);
         commands.put("token", TokenCommand.class);
+        commands.put("node", NodeCommand.class);
         commands.put("certificate", CertificateCommand.class);
         commands.put("secrets-encrypt", SecretsEncryptCommand.class);
         commands.put("etcd-snapshot", SnapshotCommand.class);

@@ -12,6 +12,7 @@ import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.ValueEncryption;
@@ -21,6 +22,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Starts one server's datastore, API server, controllers and scheduler in separate steps. The caller can start other components in
@@ -106,11 +108,11 @@ public final class ControlPlane {
      *
      * @param further additional work of the leader
      */
-    public void startLeaderTasks(ApiServer api, Store store, LeaderTask further) {
+    public void startLeaderTasks(ApiServer api, Store store, Supplier<ApiServerNames> serverNames, LeaderTask further) {
         ControllersConfig controllers = settings.failOver()
                 .applyTo(ControllersConfig.defaults(
                         certificates.serverCaPem(),
-                        new ClusterSigners(certificates.serverCa(), certificates.clientCa()),
+                        new ClusterSigners(certificates.serverCa(), certificates.clientCa(), serverNames),
                         List.of(settings.network().clusterCidr().toString())));
         var tasks = parts.started(
                 "controllers and scheduler",

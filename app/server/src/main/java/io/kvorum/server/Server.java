@@ -8,8 +8,10 @@ import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.certificates.CertificateRenewal;
 import io.kvorum.certificates.Certificates;
 import io.kvorum.certificates.ExpiryWarning;
+import io.kvorum.certificates.ServerNameRecords;
 import io.kvorum.certificates.StagedCaRotation;
 import io.kvorum.certificates.TokenRotation;
+import io.kvorum.certificates.revocation.NodeRevocations;
 import io.kvorum.client.Clients;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
@@ -66,6 +68,7 @@ import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodePasswords;
 import io.kvorum.supervisor.NodeTunnels;
 import io.kvorum.supervisor.ServerComponent;
+import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.Supervisor;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -204,10 +207,10 @@ public final class Server implements AutoCloseable {
         startVirtualAddresses(files.certificates(), serving.api());
         @Nullable Kubelet kubelet = runtime == null ? null : startKubelet(files.certificates(), serving, runtime);
         awaitBootstrap(serving.api());
-        plane.startLeaderTasks(serving.api(), store.store(), leaderTask(serving));
+        plane.startLeaderTasks(serving.api(), store.store(), serving.names()::reserved, leaderTask(serving));
         awaitRunningPods(kubelet);
         if (kubelet != null) {
-            registerNodePassword(files.certificates(), serving.api());
+            registerNodePassword(files.certificates(), serving);
         }
         serving.snapshots().start();
         startAddons(files.certificates(), serving);
@@ -220,7 +223,12 @@ public final class Server implements AutoCloseable {
 
     /** The components that serve requests on the API port. */
     private record Serving(
-            ApiServer api, EventRecorder events, ClusterMembership membership, ServerComponent snapshots) {}
+            ApiServer api,
+            EventRecorder events,
+            ClusterMembership membership,
+            ServerComponent snapshots,
+            ServingNames names,
+            NodeRevocations revocations) {}
 
     private Serving serve(ControlPlane plane, ServerFiles files, ClusterMembership membership) {
         Store store = serverStore().store();
@@ -239,11 +247,18 @@ public final class Server implements AutoCloseable {
         ApiServer api = plane.startApi(
                 store, membership, tunnels == null ? KubeletTunnels.none() : tunnels::listener, secrets.seal());
         EventRecorder events = startEvents(certificates, api);
-        ServerComponent snapshots = started(serverStore()
-                .snapshots(token::password, new ClusterApi(api, certificates.supervisor()), plane.metrics()));
+        var cluster = new ClusterApi(api, certificates.supervisor());
+        ServerComponent snapshots = started(serverStore().snapshots(token::password, cluster, plane.metrics()));
+        var nameRecords = new ServerNameRecords(
+                store,
+                cluster,
+                files.member().id().toString(),
+                () -> membership.servers().stream()
+                        .map(server -> server.id().toString())
+                        .toList());
         Certificates certificateManager = started(new Certificates(
                 config.certificates(),
-                new Certificates.Environment(certificates, store, plane.metrics(), clock),
+                new Certificates.Environment(certificates, store, nameRecords, plane.metrics(), clock),
                 files.names(),
                 token,
                 certificateListener(certificates, events)));
@@ -261,11 +276,17 @@ public final class Server implements AutoCloseable {
                         clock),
                 datastore);
         health.forEach(this::started);
-        List<ServerComponent> routed = new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager));
+        NodeRevocations revocations =
+                started(new NodeRevocations(store, membership, cluster, api.revokedNodes(), api::secretsReadableBy));
+        List<ServerComponent> routed =
+                new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations));
         routed.addAll(health);
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
-                .of(token::password, api, certificateManager::joinedBy, tunnels, routed);
-        plane.exportMetricsOf(listen(certificates, certificateManager.servingKeys(), supervisor));
+                .of(token::password, api, certificateManager, tunnels, routed);
+        HttpsServer https = listen(
+                certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
+        revocations.enforceOn(https);
+        plane.exportMetricsOf(https);
         if (tunnels != null) {
             parts.started("node tunnels", tunnels);
         }
@@ -273,7 +294,7 @@ public final class Server implements AutoCloseable {
         certificateManager.start();
         membership.start();
         health.forEach(ServerComponent::start);
-        return new Serving(api, events, membership, snapshots);
+        return new Serving(api, events, membership, snapshots, certificateManager, revocations);
     }
 
     private void startVirtualAddresses(ServerCertificates certificates, ApiServer api) throws InterruptedException {
@@ -474,11 +495,11 @@ public final class Server implements AutoCloseable {
     }
 
     /** Registers this node's password. Runs after the node is ready, because hashing takes half a second on a slow CPU. */
-    private void registerNodePassword(ServerCertificates certificates, ApiServer api) {
-        var passwords = new NodePasswords(new ClusterApi(api, certificates.supervisor()));
-        parts.started(
-                "node password",
-                new OwnNodePassword(NODE_PASSWORD, passwords, config.node().name()));
+    private void registerNodePassword(ServerCertificates certificates, Serving serving) {
+        var passwords = new NodePasswords(new ClusterApi(serving.api(), certificates.supervisor()));
+        String name = config.node().name();
+        Runnable revokeAgent = () -> serving.revocations().revokeAgentsNamed(name);
+        parts.started("node password", new OwnNodePassword(NODE_PASSWORD, passwords, name, revokeAgent));
     }
 
     private static KubernetesClient client(String program, ApiServer api, ReloadableKeyManager keys) {

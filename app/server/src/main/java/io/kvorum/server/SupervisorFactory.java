@@ -11,11 +11,11 @@ import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.NodeTunnels;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
+import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +23,13 @@ import org.jspecify.annotations.Nullable;
 record SupervisorFactory(ServerConfig config, ServerCertificates certificates, InstantSource clock) {
     /**
      * @param password the server token's password
-     * @param joinedBy receives the hostname or address through which a client with a valid token reached this server
      * @param tunnels null if servers always connect to nodes directly
      * @param parts components that contribute routes
      */
     Supervisor of(
             Supplier<String> password,
             ApiServer api,
-            Consumer<String> joinedBy,
+            ServingNames names,
             @Nullable NodeTunnels tunnels,
             List<ServerComponent> parts) {
         List<Route> routes =
@@ -43,8 +42,9 @@ record SupervisorFactory(ServerConfig config, ServerCertificates certificates, I
                         new ClusterApi(api, certificates.supervisor()),
                         settings(),
                         api::isReady,
-                        joinedBy,
-                        tunnels),
+                        names,
+                        tunnels,
+                        api.revokedNodes()),
                 routes,
                 api,
                 clock);

@@ -12,12 +12,14 @@ import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
+import io.kvorum.pki.revocation.RevokedNodes;
 import io.kvorum.serverconnection.balancer.ServerAddress;
 import io.kvorum.serverconnection.tunnel.ServerTunnels;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.NodeTunnels;
+import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
 import java.io.IOException;
@@ -93,8 +95,9 @@ class NodeTunnelTest {
                                 true,
                                 new TreeMap<>()),
                         () -> true,
-                        host -> {},
-                        ofServer),
+                        ServingNames.fixed(List.of()),
+                        ofServer,
+                        new RevokedNodes()),
                 List.of(),
                 exchange -> exchange.respond(404, "text/plain", new byte[0]),
                 InstantSource.system());

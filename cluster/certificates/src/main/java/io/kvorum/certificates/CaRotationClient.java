@@ -4,15 +4,21 @@ import io.kvorum.membership.SupervisorClient;
 import io.kvorum.membership.SupervisorRejected;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.CertificateAuthority;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -69,6 +75,26 @@ public final class CaRotationClient {
 
     /** Generates new CAs, each cross-signed by the current one. */
     public void rotate() {
+        send(generate(true), false);
+    }
+
+    /** Generates new CAs and a new service account key. Nothing that the current ones have signed stays valid. */
+    public void replaceAll() {
+        ObjectNode document = generate(false);
+        try {
+            var generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048);
+            put(
+                    document,
+                    CaFiles.SERVICE_KEY,
+                    Pem.encode(generator.generateKeyPair().getPrivate()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new PkiException("this JVM does not support RSA", e);
+        }
+        send(document, true);
+    }
+
+    private ObjectNode generate(boolean isCrossSigned) {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         for (CaFiles files : CaFiles.ALL) {
             Path certificates = serverDirectory.resolve("tls/" + files.file() + ".crt");
@@ -81,10 +107,11 @@ public final class CaRotationClient {
             CertificateAuthority.Successor successor = CertificateAuthority.openOrCreate(
                             serverDirectory.resolve("tls"), files.file(), files.label(), clock)
                     .successor(files.label());
-            put(document, files.name(), successor.certificatesPem());
+            List<X509Certificate> bundle = Pem.certificatesIn(successor.certificatesPem());
+            put(document, files.name(), Pem.encode(isCrossSigned ? bundle : List.of(bundle.getLast())));
             put(document, files.keyName(), successor.keyPem());
         }
-        send(document, false);
+        return document;
     }
 
     private void send(ObjectNode document, boolean isForced) {

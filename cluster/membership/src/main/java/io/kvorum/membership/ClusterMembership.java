@@ -14,6 +14,12 @@ public interface ClusterMembership extends ServerComponent {
     /** All servers, including this one. They must agree on the secrets encryption keys. */
     List<ClusterMember> servers();
 
+    /** Returns true if a server has this node name, even if it has no Node. */
+    default boolean hasServer(String node) {
+        return servers().stream()
+                .anyMatch(server -> EtcdMemberManager.nodeOf(server.name()).equals(node));
+    }
+
     /** Returns the sorted URLs of the other servers, such as {@code https://10.0.0.2:6443}. */
     List<String> otherServers();
 

@@ -84,6 +84,9 @@ public interface Store extends AutoCloseable {
         return false;
     }
 
+    /** Makes the writes that this replica has seen readable after a crash, even if it restarts without a quorum. */
+    default void flush() {}
+
     StoreStatus status();
 
     /** The time since which this replica has had no leader; empty if it has one. Cheap enough for every read. */

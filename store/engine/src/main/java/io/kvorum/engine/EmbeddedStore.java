@@ -475,6 +475,11 @@ public final class EmbeddedStore implements Store {
     }
 
     @Override
+    public void flush() {
+        committer.flush();
+    }
+
+    @Override
     public Revision readBarrier() {
         health.rejectReadsIfStopped();
         readBarrierBatcher.await();

@@ -5,6 +5,7 @@ import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
 import io.kvorum.http.Exchange;
+import io.kvorum.pki.revocation.RevokedNodes;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +18,14 @@ import org.slf4j.LoggerFactory;
 public final class Authenticator implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Authenticator.class);
     private static final String BEARER = "bearer ";
+    private static final String NODE_NAME = "authentication.kubernetes.io/node-name";
+    private static final String POD_UID = "authentication.kubernetes.io/pod-uid";
 
     private final AuthenticationConfig config;
     private final ClientCertificates certificates;
     private final List<TokenAuthenticator> tokens;
     private final Impersonation impersonation;
+    private final RevokedNodes revoked = new RevokedNodes();
 
     public Authenticator(
             AuthenticationConfig config,
@@ -37,6 +41,11 @@ public final class Authenticator implements AutoCloseable {
         }
         this.tokens.addAll(config.others());
         this.impersonation = new Impersonation(rule);
+    }
+
+    /** Returns the revocations that apply to tokens. */
+    public RevokedNodes revokedNodes() {
+        return revoked;
     }
 
     /** @throws ApiException 401 if authentication fails */
@@ -56,6 +65,23 @@ public final class Authenticator implements AutoCloseable {
 
     /** @param audiences the accepted audiences; empty for the API server's own */
     public TokenResult check(String token, List<String> audiences) {
+        return unlessRevoked(verify(token, audiences));
+    }
+
+    private TokenResult unlessRevoked(TokenResult result) {
+        return result instanceof TokenResult.Known(Caller caller, var _)
+                        && revoked.rejectsToken(extra(caller, NODE_NAME), extra(caller, POD_UID))
+                ? new TokenResult.Rejected(
+                        "the token is bound to node %s, which has been revoked".formatted(extra(caller, NODE_NAME)))
+                : result;
+    }
+
+    private static String extra(Caller caller, String key) {
+        List<String> values = caller.extra().getOrDefault(key, List.of());
+        return values.isEmpty() ? "" : values.getFirst();
+    }
+
+    private TokenResult verify(String token, List<String> audiences) {
         List<String> wanted = audiences.isEmpty() ? config.apiAudiences() : audiences;
         List<String> reasons = new ArrayList<>();
         for (TokenAuthenticator each : tokens) {
@@ -97,7 +123,13 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private Caller byToken(String token, Exchange exchange) {
-        return switch (check(token, List.of())) {
+        TokenResult result = verify(token, List.of());
+        if (result instanceof TokenResult.Known(Caller caller, var _)
+                && caller.extra().containsKey(NODE_NAME)) {
+            // Tag first, so that a concurrent revocation either rejects the request or closes its connection.
+            exchange.connection().ifPresent(open -> open.tag(RevokedNodes.connectionTag(extra(caller, NODE_NAME))));
+        }
+        return switch (unlessRevoked(result)) {
             case TokenResult.Known known -> known.caller();
             case TokenResult.Rejected rejected -> {
                 log.atDebug()

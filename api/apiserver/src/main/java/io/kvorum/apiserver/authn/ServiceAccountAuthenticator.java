@@ -158,7 +158,7 @@ public final class ServiceAccountAuthenticator implements TokenAuthenticator {
         extra.put(EXTRA + kind + "-uid", List.of(identity.uid()));
     }
 
-    static List<String> serviceAccountGroups(String namespace) {
+    public static List<String> serviceAccountGroups(String namespace) {
         return List.of("system:serviceaccounts", "system:serviceaccounts:" + namespace);
     }
 }

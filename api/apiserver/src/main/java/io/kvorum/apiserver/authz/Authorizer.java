@@ -15,6 +15,7 @@ import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
 import io.kvorum.http.QueryParameters;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,7 @@ public final class Authorizer implements AutoCloseable {
             new PolicyRule(List.of("*"), List.of("*"), List.of("*"), List.of(), List.of()),
             new PolicyRule(List.of("*"), List.of(), List.of(), List.of(), List.of("*")));
     private static final String ADMINISTRATORS = "system:masters";
+    static final List<String> READS = List.of("get", "list", "watch");
     private static final Set<String> SESSIONS = Set.of("pods/exec", "pods/attach", "pods/portforward");
 
     private final RbacWatcher rbac = new RbacWatcher();
@@ -110,6 +112,9 @@ public final class Authorizer implements AutoCloseable {
         if (caller.isIn(ADMINISTRATORS)) {
             return new Allowed("");
         }
+        if (NodeBinding.SHARED_USERS.contains(caller.user()) && !isForSharedUsers(access)) {
+            return new Rejected("all agents share this user, so it can only read objects and record Events");
+        }
         Decision asNode = nodeAuthorizer.decide(caller, access);
         Decision byRbac = asNode.isAllowed() ? asNode : rbac.policy().decide(caller, access);
         if (byRbac instanceof Rejected rejected && asNode instanceof Rejected nodeRejected) {
@@ -118,6 +123,19 @@ public final class Authorizer implements AutoCloseable {
                     .collect(Collectors.joining(", ")));
         }
         return byRbac;
+    }
+
+    /** Limits the roles of shared users, because those in a cluster migrated from K3s can write any Node. */
+    private static boolean isForSharedUsers(Access access) {
+        if (!(access instanceof ToResource to) || READS.contains(to.verb())) {
+            return true;
+        }
+        return switch (to.group()) {
+            case "", "events.k8s.io" ->
+                to.resource().equals("events") && !to.verb().startsWith("delete");
+            case "authentication.k8s.io", "authorization.k8s.io" -> to.verb().equals("create"); // reviews
+            default -> false;
+        };
     }
 
     /** Returns the caller's RBAC rules in a namespace, for SelfSubjectRulesReview and escalation checks. */

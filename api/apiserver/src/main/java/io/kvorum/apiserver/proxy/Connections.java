@@ -13,8 +13,10 @@ import io.kvorum.model.IpNetwork;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -45,13 +47,14 @@ public final class Connections {
             ClusterObjects objects,
             ServiceBackends services,
             Supplier<SSLContext> kubeletTls,
+            BiPredicate<String, X509Certificate> isRevokedKubelet,
             KubeletTunnels tunnels,
             boolean allowsLoopbackPods) {
         this.allowsLoopbackPods = allowsLoopbackPods;
         this.objects = objects;
         this.kubelets = new KubeletAddress(objects, tunnels);
         this.services = services;
-        this.relay = new Relay(kubeletTls);
+        this.relay = new Relay(kubeletTls, isRevokedKubelet);
     }
 
     /** Handles a log, exec, attach or port-forward request for a pod. */

@@ -15,8 +15,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -44,10 +46,12 @@ final class Relay {
             "http2-settings",
             "authorization");
 
+    private final BiPredicate<String, X509Certificate> isRevokedKubelet;
     private final BackendClient kubelets;
     private final BackendClient pods;
 
-    Relay(Supplier<SSLContext> kubeletTls) {
+    Relay(Supplier<SSLContext> kubeletTls, BiPredicate<String, X509Certificate> isRevokedKubelet) {
+        this.isRevokedKubelet = isRevokedKubelet;
         this.kubelets = new BackendClient(kubeletTls);
         // most pods' certificates have no trusted CA; upstream's proxy does not verify them either
         SSLContext podTls = Trust.clientContext(new InsecureTrustManager(), null);
@@ -243,7 +247,13 @@ final class Relay {
 
     private UpgradedConnection open(Backend backend) {
         try {
-            return UpgradedConnection.open(backend, client(backend));
+            UpgradedConnection connection = UpgradedConnection.open(backend, client(backend));
+            if (backend.kind() == Backend.Kind.KUBELET
+                    && isRevokedKubelet.test(backend.node(), connection.peerCertificate())) {
+                connection.close();
+                throw new IOException("the kubelet's certificate has been revoked");
+            }
+            return connection;
         } catch (IOException e) {
             throw unreachable(backend, e);
         }

@@ -80,6 +80,11 @@ final class UpgradedConnection implements AutoCloseable {
         return secure;
     }
 
+    /** Returns the certificate of a backend that uses TLS. */
+    X509Certificate peerCertificate() throws IOException {
+        return (X509Certificate) ((SSLSocket) socket).getSession().getPeerCertificates()[0];
+    }
+
     /** Sends a request without an upgrade. Closing the response's body closes this connection. */
     BackendResponse send(String method, Headers headers, InputStream body) throws IOException {
         RequestHead request = new RequestHead(method, backend.pathAndQuery())

@@ -58,6 +58,25 @@ class AuthorizerTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"system:k3s-controller,false", "system:kube-proxy,false", "carol,true"})
+    void usersThatAllAgentsShareCannotWriteWhateverTheirRoles(String user, boolean mayWrite) {
+        objects.put(KnownResources.CLUSTER_ROLES, """
+                {'metadata':{'name':'migrated'},'rules':[{'verbs':['*'],'apiGroups':[''],'resources':['nodes','nodes/status','events']}]}""").put(KnownResources.CLUSTER_ROLE_BINDINGS, """
+                {'metadata':{'name':'migrated'},'roleRef':{'kind':'ClusterRole','name':'migrated'},
+                 'subjects':[{'kind':'User','name':'%s'}]}""".formatted(user));
+
+        assertThat(List.of(
+                        new ToResource("update", "", "nodes", "", "", "h2"),
+                        new ToResource("patch", "", "nodes", "status", "", "h2"),
+                        new ToResource("delete", "", "events", "", "web", "e")))
+                .allMatch(write -> authorizer.decide(caller(user), write).isAllowed() == mayWrite);
+        assertThat(List.of(
+                        new ToResource("list", "", "nodes", "", "", ""),
+                        new ToResource("create", "", "events", "", "web", "")))
+                .allMatch(access -> authorizer.decide(caller(user), access).isAllowed());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "alice, get,    '',   pods,        '',     web, nginx,    true",
         "alice, get,    '',   pods,        log,    web, nginx,    true",

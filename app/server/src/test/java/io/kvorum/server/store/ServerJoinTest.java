@@ -13,6 +13,7 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
+import io.kvorum.pki.revocation.RevokedNodes;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.OptionTable;
@@ -23,6 +24,7 @@ import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.MemberEndpoints;
+import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.StoreMembers;
 import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
@@ -83,8 +85,9 @@ class ServerJoinTest {
                                 true,
                                 config.cluster().critical()),
                         () -> true,
-                        host -> {},
-                        null),
+                        ServingNames.fixed(List.of()),
+                        null,
+                        new RevokedNodes()),
                 new MemberEndpoints(new NoJoins()).routes(),
                 exchange -> exchange.respond(404, "text/plain", new byte[0]),
                 CLOCK);

@@ -10,6 +10,7 @@ import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -205,6 +206,7 @@ public final class NodeBootstrap {
     private Identity signed(SupervisorClient client, Leaf leaf, SortedMap<String, String> headers) throws IOException {
         KeyPair keys = CertificateAuthority.newKeys();
         headers.put("k3s-Node-Name", node.name());
+        headers.put(NodeBinding.HEADER, "true");
         headers.put("k3s-Node-Password", NodePassword.ensure(node.passwordFile()));
         headers.put("k3s-Node-IP", String.join(",", node.addresses()));
         byte[] pem = client.post(
@@ -267,7 +269,7 @@ public final class NodeBootstrap {
     }
 
     /**
-     * Renews the certificates that expire soon. New handshakes use the new ones.
+     * Renews the certificates that expire soon, and client certificates that are not bound to this node. New handshakes use the new ones.
      *
      * @return the number renewed
      * @throws IOException if no server responds
@@ -276,10 +278,15 @@ public final class NodeBootstrap {
     int renew(NodeCredentials credentials) throws IOException {
         int renewed = 0;
         try (SupervisorClient client = client(credentials.kubelet())) {
-            renewed += renew(client, kubelet(), credentials.kubelet());
-            renewed += renew(client, kubeProxy(), credentials.kubeProxy());
-            renewed += renew(client, controller(), credentials.controller());
-            renewed += renew(client, serving(), credentials.kubeletServing());
+            renewed += renew(client, kubeProxy(), credentials.kubeProxy(), true);
+            renewed += renew(client, controller(), credentials.controller(), true);
+            // After a revocation, an unbound shared certificate works only next to an unbound kubelet certificate.
+            renewed += renew(
+                    client,
+                    kubelet(),
+                    credentials.kubelet(),
+                    isBound(credentials.kubeProxy().identity()));
+            renewed += renew(client, serving(), credentials.kubeletServing(), false);
             isServingOutdated = false;
         } catch (IOException | RuntimeException failure) {
             Stream.of(
@@ -294,12 +301,21 @@ public final class NodeBootstrap {
         return renewed;
     }
 
-    private int renew(SupervisorClient client, Leaf leaf, ReloadableKeyManager shown) throws IOException {
-        boolean isOutdated = isServingOutdated && leaf.equals(serving());
-        if (!isOutdated && !NodeCertificateFiles.isDue(shown.identity(), clock.instant())) {
+    private static boolean isBound(Identity identity) {
+        return NodeBinding.of(identity.certificate()).isPresent();
+    }
+
+    private int renew(SupervisorClient client, Leaf leaf, ReloadableKeyManager shown, boolean needsBinding)
+            throws IOException {
+        boolean isDue = (isServingOutdated && leaf.equals(serving()))
+                || NodeCertificateFiles.isDue(shown.identity(), clock.instant());
+        if (!isDue && (!needsBinding || isBound(shown.identity()))) {
             return 0;
         }
         Identity fresh = renewed(client, leaf);
+        if (!isDue && !isBound(fresh)) {
+            return 0; // the server runs an earlier release
+        }
         new NodeCertificateFiles(node.directory(), leaf.file()).write(fresh);
         shown.replace(fresh);
         LOG.atInfo()

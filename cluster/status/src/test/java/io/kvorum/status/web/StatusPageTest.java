@@ -1,12 +1,11 @@
 package io.kvorum.status.web;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.kvorum.http.RequestAudit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.RequestAudit;
 import io.kvorum.model.Revision;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.store.StoreStatus;
@@ -18,6 +17,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +34,7 @@ class StatusPageTest {
 
     private volatile Instant now = Instant.parse("2026-01-01T12:00:00Z");
     private final List<String> auditedUsers = new CopyOnWriteArrayList<>();
-private final FakeApi api = new FakeApi();
+    private final FakeApi api = new FakeApi();
     private final StatusPage page = new StatusPage(
             URI.create("https://10.0.0.1:6443"),
             new StatusPage.Sources(
@@ -78,20 +78,20 @@ private final FakeApi api = new FakeApi();
     }
 
     @Test
-void eachAuthenticatedRequestIsReportedToTheAuditLog() throws IOException {
-String session = session();
-auditedUsers.clear();
+    void eachAuthenticatedRequestIsReportedToTheAuditLog() throws IOException {
+        String session = session();
+        auditedUsers.clear();
 
-send("GET", DATA, session);
-send("GET", DATA, "Bearer wrong");
-send("DELETE", SESSION, session);
-api.permissions.clear();
-send("POST", LINK, TOKEN);
+        send("GET", DATA, session);
+        send("GET", DATA, "Bearer wrong");
+        send("DELETE", SESSION, session);
+        api.permissions.clear();
+        send("POST", LINK, TOKEN);
 
-assertThat(auditedUsers).containsExactly("alice", "alice", "alice");
-}
+        assertThat(auditedUsers).containsExactly("alice", "alice", "alice");
+    }
 
-@Test
+    @Test
     void signInLinkWorksOnlyOnce() throws IOException {
         String code = code();
 
@@ -215,8 +215,9 @@ assertThat(auditedUsers).containsExactly("alice", "alice", "alice");
                 .orElseThrow()
                 .handler()
                 .handle(new SupervisorCaller(SupervisorCaller.Role.ANONYMOUS, null), exchange);
-        Endpoint audited = exchange -> RequestAudit.handle(routes, exchange, identity -> auditedUsers.add(identity.user().name()));
-Headers headers = authorization.isEmpty() ? new Headers() : new Headers().set("Authorization", authorization);
+        Endpoint audited = exchange -> RequestAudit.handle(
+                routes, exchange, identity -> auditedUsers.add(identity.user().name()));
+        Headers headers = authorization.isEmpty() ? new Headers() : new Headers().set("Authorization", authorization);
         try (var response =
                 LocalCall.to(audited, List.of()).send(method, path, headers, InputStream.nullInputStream())) {
             return new Response(

@@ -53,6 +53,13 @@ final class CommandsTestedElsewhere {
                 .forEach(command -> reasons.put(command, "ClusterAlertsTest applies this file and uses its token"));
         Stream.of("kubectl get --raw /healthz", "http://127.0.0.1:10248/healthz")
                 .forEach(command -> reasons.put(command, "BackgroundTasksTest requests it with a broken task"));
+        Stream.of(
+                        "k3s node revoke NAME",
+                        "k3s node allow NAME",
+                        "k3s token rotate",
+                        "k3s certificate rotate-ca --discard-current",
+                        "rm /var/lib/rancher/k3s/agent/*.crt")
+                .forEach(command -> reasons.put(command, "StolenHostTest runs it"));
         reasons.put("k3s --version", "the tests of the release run it");
         reasons.put("--edge-failover", "EdgeFailOverTest sets it on all servers");
         reasons.put("CRON_TZ=Europe/Vienna", "the snapshot schedule tests use it");

@@ -134,6 +134,7 @@ class SupervisorSecurityTest {
                 .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
         return certificate.getSubjectAlternativeNames().stream()
                 .map(name -> name.get(1).toString())
+                .filter(name -> !name.startsWith("kvorum://node/"))
                 .toList();
     }
 }

@@ -1,0 +1,166 @@
+package io.kvorum.certificates.revocation;
+
+import io.kvorum.http.Endpoint;
+import io.kvorum.http.HttpsServer;
+import io.kvorum.http.QueryParameters;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.model.Revision;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.pki.revocation.RevokedNodes;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import io.kvorum.store.WatchStream;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.NodeIdentities;
+import io.kvorum.supervisor.RequestRejected;
+import io.kvorum.supervisor.Route;
+import io.kvorum.supervisor.ServerComponent;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Enforces the datastore's node revocations on this server, and serves {@code k3s node}. Thread-safe. */
+public final class NodeRevocations implements ServerComponent {
+    static final String REVOKE = "/v1-k3s/node/revoke";
+    static final String ALLOW = "/v1-k3s/node/allow";
+    static final String SYNC = "/v1-k3s/node/sync";
+    static final String OTHER_SERVERS = "otherServers";
+    static final String UNBOUND_AGENTS = "unboundAgents";
+
+    private static final Duration WATCH_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Store store;
+    private final RevocationStore records;
+    private final ClusterMembership membership;
+    private final RevokedNodes revoked;
+    private final RevocationFilter filter;
+    private final NodeRevoker revoker;
+    private final BackgroundTask task = BackgroundTask.named("node-revocations")
+            .continuously()
+            .expecting(StoreException.class)
+            .build(this::follow);
+    /** Guarded by this, like the next field. */
+    private Revision loaded = Revision.ZERO;
+
+    private @Nullable HttpsServer listener;
+
+    /**
+     * Loads the revocations from the local replica, so that they apply to the first request.
+     *
+     * @param readableSecrets maps the Secrets that a node can read to the user that can read them
+     */
+    public NodeRevocations(
+            Store store,
+            ClusterMembership membership,
+            ClusterApi cluster,
+            RevokedNodes revoked,
+            Function<String, SortedMap<String, String>> readableSecrets) {
+        this.store = store;
+        this.records = new RevocationStore(store);
+        this.membership = membership;
+        this.revoked = revoked;
+        this.filter = new RevocationFilter(revoked);
+        this.revoker = new NodeRevoker(records, cluster, membership, readableSecrets, this::catchUp);
+        load(store.status().revision());
+    }
+
+    @Override
+    public String name() {
+        return "node revocations";
+    }
+
+    /** Returns an endpoint that passes requests on without their revoked certificates. */
+    public Endpoint guard(Endpoint next) {
+        return exchange -> filter.handle(exchange, next);
+    }
+
+    /** Starts following the datastore, and closing this listener's connections with revoked nodes. */
+    public synchronized void enforceOn(HttpsServer server) {
+        listener = server;
+        task.start();
+    }
+
+    /** Revokes all certificates that agents have for this name, which now belongs to a server. */
+    public void revokeAgentsNamed(String node) {
+        revoker.startGeneration(node);
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                route(
+                        REVOKE,
+                        query -> revoker.revoke(
+                                node(query), query.first("force").orElse("").equals("true"))),
+                route(ALLOW, query -> revoker.allow(node(query))),
+                route(SYNC, _ -> JsonMapper.shared().createObjectNode()));
+    }
+
+    private interface Action {
+        ObjectNode run(QueryParameters query) throws IOException;
+    }
+
+    /** Returns a route that responds once this server enforces all revocations. */
+    private Route route(String path, Action action) {
+        return Route.of(path, List.of("POST"), Route.Access.ADMINISTRATORS, exchange -> {
+            ObjectNode response = action.run(exchange.query());
+            catchUp();
+            store.flush();
+            membership.otherServers().forEach(response.putArray(OTHER_SERVERS)::add);
+            filter.unboundAgents().forEach(response.putObject(UNBOUND_AGENTS)::put);
+            exchange.respond(200, "application/json", response.toString().getBytes(StandardCharsets.UTF_8));
+        });
+    }
+
+    private static String node(QueryParameters query) {
+        String name = query.first("name").orElse("");
+        if (!NodeIdentities.NODE_NAME.matcher(name).matches()) {
+            throw new RequestRejected(400, "\"%s\" is not a valid node name".formatted(name));
+        }
+        return name;
+    }
+
+    private void follow() throws InterruptedException {
+        Revision start = store.status().revision();
+        load(start);
+        try (WatchStream changes = records.watchAfter(start)) {
+            while (!task.isClosed()) {
+                task.progressed();
+                task.idle(() -> changes.next(WATCH_TIMEOUT))
+                        .filter(batch -> !batch.events().isEmpty())
+                        .ifPresent(batch -> load(batch.upTo()));
+            }
+        }
+    }
+
+    private void catchUp() {
+        load(store.readBarrier());
+    }
+
+    private void load(Revision at) {
+        apply(at, records.readAll(at));
+    }
+
+    private synchronized void apply(Revision at, Map<String, RevokedNodes.Revocation> all) {
+        if (at.isBefore(loaded)) {
+            return;
+        }
+        loaded = at;
+        List<String> changed = revoked.replace(all);
+        if (listener != null && !changed.isEmpty()) {
+            listener.closeConnections(connection -> filter.mustClose(connection, changed));
+        }
+    }
+
+    @Override
+    public void close() {
+        task.cancel();
+    }
+}
