@@ -3,6 +3,7 @@ package io.kvorum.supervisor;
 import io.kvorum.http.BodyTooLarge;
 import io.kvorum.http.Exchange;
 import io.kvorum.model.LazyTimer;
+import io.kvorum.model.share.ConcurrencyLimit;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.Identity;
@@ -86,7 +87,7 @@ final class NodeCertificates {
             SupervisorCaller caller,
             Exchange exchange,
             CertificateAuthority authority,
-            JoinLimit.Work<LeafProfile> profile)
+            ConcurrencyLimit.Work<LeafProfile, IOException> profile)
             throws IOException {
         byte[] request = exchange.method().equals("POST") ? readRequest(exchange) : new byte[0];
         Replies.text(

@@ -14,10 +14,10 @@ import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -25,9 +25,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Enforces the writers of the {@link TrustCatalogue}. Runs before webhooks, whose changes are the administrator's. Thread-safe. */
 public final class FieldRestriction implements AdmissionPlugin {
-    /** Every agent has certificates for these users besides its kubelet's. */
-    private static final Set<String> AGENT_USERS = Set.of("system:kube-proxy", "system:k3s-controller");
-
     private final TrustCatalogue catalogue = TrustCatalogue.load();
     private final Authorizer authorizer;
     private final NodeValueRules values;
@@ -49,7 +46,7 @@ public final class FieldRestriction implements AdmissionPlugin {
                 || request.context().reinvocation().isSecondRound()) {
             return;
         }
-        if (NodeRestriction.isNode(caller) || AGENT_USERS.contains(caller.user())) {
+        if (NodeRestriction.isNode(caller) || NodeBinding.SHARED_USERS.contains(caller.user())) {
             restrictNode(request);
         } else if (request.type().isNamespaced() && !caller.isIn("system:masters")) {
             restrictTenant(request);
