@@ -206,7 +206,6 @@ final class JettyExchange implements Exchange {
 
     private Callback completion() {
         boolean hasUnreadBody = body == null
-                && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2
                 && !method().equals("GET")
                 && request.getLength() != 0
                 && !request.getHeaders().contains("Expect");

@@ -8,8 +8,8 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * Discards a request body that the endpoint did not read. Jetty would otherwise reset the HTTP/2 stream, and a client that is still
- * sending would report the reset instead of the response. Thread-safe.
+ * Discards a request body that the endpoint did not read. Jetty would otherwise reset the HTTP/2 stream or close the HTTP/1.1
+ * connection without notice, and the client would lose this response or the next one. Thread-safe.
  */
 final class UnreadBody {
     private static final Duration DEADLINE = Duration.ofSeconds(2);

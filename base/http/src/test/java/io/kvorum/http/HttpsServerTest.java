@@ -107,10 +107,11 @@ class HttpsServerTest {
                 assertThat(Arrays.mismatch(response.join().body(), content)).isEqualTo(-1));
     }
 
-    @Test
-    void rejectionBeforeTheBodyIsReadDoesNotResetTheStream() throws Exception {
+    @ParameterizedTest
+    @EnumSource(HttpClient.Version.class)
+    void rejectionBeforeTheBodyIsReadKeepsTheConnectionUsable(HttpClient.Version version) throws Exception {
         start(exchange -> exchange.respond(415, "text/plain", ascii("no")));
-        HttpClient client = client(HttpClient.Version.HTTP_2);
+        HttpClient client = client(version);
         HttpRequest post = request("/")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[60_000]))
                 .build();
