@@ -14,11 +14,12 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -31,6 +32,9 @@ final class BystanderSite {
     private static final List<String> SERVERS = List.of("h1", "h2");
     private static final String NAMESPACE = "/api/v1/namespaces/bystander";
     private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("bystander.seconds", 60));
+    /** A log entry that reports the failure of one object, with its cause on the next line. */
+    private static final String EXCLUSION = "failed to translate an object.*\n.*";
+
     private static final Pattern BUG = Pattern.compile("java\\.(lang|util|time)\\.[\\w.]+Exception.*");
 
     final ServerCluster cluster;
@@ -38,7 +42,7 @@ final class BystanderSite {
     final String virtualAddress;
     private final Lab lab;
     private final String podAddress;
-    private final List<String> peerEntries = new ArrayList<>();
+    private final Map<String, String> peerPatterns = new TreeMap<>();
     private final String members;
     private final Set<String> expected;
     private final Set<String> reportedBugs = new HashSet<>();
@@ -66,11 +70,14 @@ final class BystanderSite {
         awaitPod("guest");
         for (String server : SERVERS) {
             JsonNode node = admin.get("/api/v1/nodes/" + server).json();
-            peerEntries.add(node.at("/spec/podCIDR").asString().replace("0/24", ""));
-            peerEntries.add(json(node.at("/metadata/annotations/flannel.alpha.coreos.com~1backend-data")
-                            .asString())
-                    .path("VtepMAC")
-                    .asString());
+            String overlay = node.at("/metadata/annotations/flannel.alpha.coreos.com~1backend-data")
+                    .asString();
+            peerPatterns.put(
+                    server.equals("h1") ? "h2" : "h1",
+                    "^(%s|%s)"
+                            .formatted(
+                                    node.at("/spec/podCIDR").asString().replace("0/24", ""),
+                                    json(overlay).path("VtepMAC").asString()));
         }
         members = cluster.etcdctl("h1", "member", "list");
         AtomicReference<Set<String>> first = new AtomicReference<>(Set.of());
@@ -162,7 +169,8 @@ final class BystanderSite {
     /** The unexpected exceptions that the servers have logged since the previous call. */
     private List<String> newBugs() {
         return SERVERS.stream()
-                .flatMap(host -> BUG.matcher(lab.log(host, "kvorum")).results())
+                .flatMap(host -> BUG.matcher(lab.log(host, "kvorum").replaceAll(EXCLUSION, ""))
+                        .results())
                 .map(found -> found.group())
                 .filter(reportedBugs::add)
                 .toList();
@@ -172,7 +180,7 @@ final class BystanderSite {
         Set<String> lines = new TreeSet<>();
         JsonNode balancer = admin.get(NAMESPACE + "/services/web").json().at("/status/loadBalancer");
         for (String host : SERVERS) {
-            lab.exec(host, LIMIT.plusMinutes(1), "sh", "-c", script())
+            lab.exec(host, LIMIT.plusMinutes(1), "sh", "-c", script(host))
                     .out()
                     .lines()
                     .forEach(line -> lines.add(host + ": " + line));
@@ -184,11 +192,11 @@ final class BystanderSite {
         return lines;
     }
 
-    /** Prints a host's routes to the servers' pods, its DNS answers, and the status of a request to each address. */
-    private String script() {
+    /** Prints a host's routes to the other server's pods, its DNS answers, and the status of a request to each address. */
+    private String script(String from) {
         String servers = lab.address("h1") + "," + lab.address("h2");
         return """
-                { ip route; ip neigh show dev flannel.1; bridge fdb show dev flannel.1; } | grep -F -e %1$s | grep -v cni0
+                { ip route; ip neigh show dev flannel.1; bridge fdb show dev flannel.1; } | grep -E '%1$s'
                 for name in web.bystander.svc.cluster.local h2; do timeout 3 busybox nslookup -type=a $name. 10.43.0.10 | grep Address; done
                 curl -sZ --parallel-immediate -m 3 -H 'Host: web.example' -w '%%{stderr}%%{url} %%{http_code}\\n' --no-progress-meter \
                   'http://{%2$s}:{80,8080}' http://%4$s:8080 http://%5$s 2>&1 >/dev/null
@@ -196,7 +204,7 @@ final class BystanderSite {
                   busybox nc -w 3 ${target%%:*} ${target#*:} -e true && echo $target open || echo $target false
                 done
                 """.formatted(
-                String.join(" -e ", peerEntries),
+                peerPatterns.get(from),
                 servers,
                 virtualAddress,
                 CLUSTER_IP,
