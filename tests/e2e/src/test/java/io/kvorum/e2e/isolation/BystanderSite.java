@@ -122,7 +122,7 @@ final class BystanderSite {
                 podAddress);
     }
 
-    /** Waits until the controllers and both proxies have processed all previous writes, and returns what has changed for others. */
+    /** Waits until the controllers, the scheduler and both proxies have processed all previous writes, and returns what has changed for others. */
     Optional<String> harm() {
         int port = ++canaryPort;
         try {
@@ -138,11 +138,25 @@ final class BystanderSite {
                     LIMIT,
                     () -> SERVERS.stream().allMatch(host -> isOpen(host, port)),
                     this::differences);
+            awaitScheduler();
             Await.until("the previous state", LIMIT, () -> observe().equals(expected), this::differences);
             return newBugs().stream().findFirst();
         } catch (AssertionError e) {
             return Optional.of(e.getMessage());
         }
+    }
+
+    private void awaitScheduler() {
+        String pods = "/api/v1/namespaces/default/pods";
+        String name = "canary-" + canaryPort;
+        admin.post(pods, json("""
+                {'metadata':{'name':'%s'},'spec':{'containers':[{'name':'c','image':'nginx','resources':{'requests':{'cpu':'999'}}}]}}
+                """.formatted(name))).json();
+        Await.until(
+                "a decision of the scheduler",
+                LIMIT,
+                () -> admin.get(pods + "/" + name).text().contains("PodScheduled"));
+        admin.remove(pods + "/" + name);
     }
 
     void assertSameMembers() {

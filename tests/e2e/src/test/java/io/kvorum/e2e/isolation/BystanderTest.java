@@ -38,6 +38,7 @@ import tools.jackson.databind.JsonNode;
 class BystanderTest {
     private static final TrustCatalogue CATALOGUE = TrustCatalogue.load();
     private static final String NODES = "/api/v1/nodes";
+    private static final String LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/h3";
     private static final String TENANT = "/api/v1/namespaces/tenant";
     private static final String SYSTEM_PODS = "/api/v1/namespaces/kube-system/pods";
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -259,6 +260,64 @@ class BystanderTest {
 
     @Test
     @Order(8)
+    void extremeNumbersAndTimesHarmNobodyElse() {
+        String pod = "/api/v1/namespaces/guest/pods/"
+                + admin.get("/api/v1/namespaces/guest/pods")
+                        .json()
+                        .at("/items/0/metadata/name")
+                        .asString() + "/status";
+        String node = NODES + "/h3/status";
+        JsonNode before = admin.get(node).json();
+        for (String number :
+                List.of("-1", "0", "2147483647", "9223372036854775807", "1e999999999", "1e-999999999", "9999Ei")) {
+            String amounts = "{'cpu':'%1$s','memory':'%1$s','ephemeral-storage':'%1$s'}".formatted(number);
+            renewLease();
+            count(agent.patch(node, json("{'status':{'capacity':%1$s,'allocatable':%1$s}}".formatted(amounts))));
+            count(agent.patch(
+                    pod,
+                    json(
+                            "{'status':{'containerStatuses':[{'name':'web','allocatedResources':%1$s,'resources':{'requests':%1$s}}]}}"
+                                    .formatted(amounts))));
+            if (number.matches("-?\\d+")) {
+                count(agent.patch(
+                        node,
+                        json("{'status':{'images':[{'names':['nginx:latest'],'sizeBytes':%s}]}}".formatted(number))));
+                count(agent.patch(
+                        node,
+                        json("{'status':{'daemonEndpoints':{'kubeletEndpoint':{'Port':%s}}}}".formatted(number))));
+            }
+            count(tenant.post(
+                    TENANT + "/pods",
+                    json(TenantObjects.of("pods", "extreme").toString().replace("{\"cpu\":\"999\"}", amounts))));
+            check("the number " + number);
+            admin.remove(TENANT + "/pods/extreme");
+        }
+        for (String time : List.of(
+                "'0000-01-01T00:00:00.000000+14:00'",
+                "'9999-12-31T23:59:59.000000-14:00'",
+                "'9999-01-01T00:00:00.000000Z'",
+                "null")) {
+            JsonNode ready = json("{'status':{'conditions':[{'type':'Ready','status':'True','lastTransitionTime':%s}]}}"
+                    .formatted(time));
+            count(agent.patch(node, ready));
+            count(agent.patch(pod, ready));
+            count(agent.patch(LEASE, json("{'spec':{'renewTime':%s}}".formatted(time))));
+            check("the time " + time);
+        }
+        for (String list : List.of("[null]", "[{}]")) {
+            for (String field :
+                    List.of("conditions", "addresses", "images", "volumesAttached", "containerStatuses", "podIPs")) {
+                count(agent.patch(node, json("{'status':{'%s':%s}}".formatted(field, list))));
+                count(agent.patch(pod, json("{'status':{'%s':%s}}".formatted(field, list))));
+            }
+            check("the list " + list);
+        }
+        admin.patch(node, before.asObject().retain("status")).json();
+        assertThat(accepted).isGreaterThan(30);
+    }
+
+    @Test
+    @Order(9)
     void agentThatCopiesAServersFieldsHarmsNobodyElse() {
         JsonNode server = admin.get(NODES + "/h2").json();
 
@@ -271,12 +330,7 @@ class BystanderTest {
     private void writeEachEntry(
             String resource, String path, String value, BiFunction<ObjectField, JsonNode, JsonNode> patches) {
         for (TrustEntry entry : CATALOGUE.entriesOf(resource)) {
-            agent.patch(
-                    "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/h3",
-                    json("{'spec':{'renewTime':'%s'}}"
-                            .formatted(Instant.now()
-                                    .truncatedTo(ChronoUnit.SECONDS)
-                                    .plusNanos(1000))));
+            renewLease();
             JsonNode before = admin.get(path).json();
             List<ObjectField> changed = new ArrayList<>();
             for (ObjectField field : entry.fields()) {
@@ -294,6 +348,13 @@ class BystanderTest {
             }
             changed.forEach(field -> admin.patch(target(path, field), FieldPatches.restoring(field, before)));
         }
+    }
+
+    private static void renewLease() {
+        agent.patch(
+                LEASE,
+                json("{'spec':{'renewTime':'%s'}}"
+                        .formatted(Instant.now().truncatedTo(ChronoUnit.SECONDS).plusNanos(1000))));
     }
 
     /** The status subresource also writes metadata. */
