@@ -36,7 +36,7 @@ public final class ClientConnection {
         this.listener = listener;
         this.address = ClientKey.ofAddress(socket.getRemoteSocketAddress());
         this.client = address;
-        this.slot = listener.slots().claim(requests::isEmpty, this::abort);
+        this.slot = listener.slots().claim(this::isExpendable, this::abort);
     }
 
     /** Returns the client's verified certificate chain, leaf first; empty if there is none or the handshake is incomplete. */
@@ -140,6 +140,10 @@ public final class ClientConnection {
                 }
             }
         }
+    }
+
+    private boolean isExpendable() {
+        return client.isAuthenticated() ? requests.isEmpty() : transferredBytes() == 0;
     }
 
     private boolean isUnused() {

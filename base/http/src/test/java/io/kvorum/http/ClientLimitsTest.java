@@ -77,6 +77,20 @@ class ClientLimitsTest {
     }
 
     @Test
+    void silentConnectionsDoNotDisplaceAJoiningNodeAtTheSameAddress() throws Exception {
+        start(NEVER, NEVER, NEVER);
+        Socket joining = connect();
+        get(joining, "/ping");
+
+        for (int i = 0; i < 12; i++) {
+            resources.add(new Socket("127.0.0.1", port));
+        }
+
+        assertThat(get(connect(), "/ping")).startsWith("HTTP/1.1 200");
+        assertThat(get(joining, "/ping")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
     void silentConnectionIsClosed() throws Exception {
         start(SOON, NEVER, NEVER);
 

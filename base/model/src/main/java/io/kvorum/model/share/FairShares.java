@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A budget, such as a number of connections, that one client can use completely until others need it. When the budget is full, the
- * client that holds the most loses its oldest expendable claim, or else its newest claim.
+ * client that holds the most loses its oldest expendable claim, or else its newest claim. An address loses its oldest instead.
  *
  * <p>Authenticated clients, remote addresses and loopback addresses have separate budgets, because one host can use many addresses.
  * Thread-safe; the monitor of this object guards all state.
@@ -35,7 +35,7 @@ public final class FairShares {
     /**
      * Creates a claim that holds nothing yet.
      *
-     * @param isExpendable must not block or lock; claims of unauthenticated clients are always expendable
+     * @param isExpendable must not block or lock
      * @param evict frees the resource; runs on another client's thread and must not block
      */
     public Claim claim(BooleanSupplier isExpendable, Runnable evict) {
@@ -169,11 +169,14 @@ public final class FairShares {
             this.client = client;
         }
 
+        /** Many clients can be behind one address, so its newer claims, which may not have had time to show activity, are spared. */
         Claim victim() {
+            boolean isAddress = !client.isAuthenticated();
             return claims.stream()
-                    .filter(claim -> !client.isAuthenticated() || claim.isExpendable.getAsBoolean())
+                    .limit(isAddress ? claims.size() / 2 : claims.size())
+                    .filter(claim -> claim.isExpendable.getAsBoolean())
                     .findFirst()
-                    .orElseGet(claims::getLast);
+                    .orElseGet(isAddress ? claims::getFirst : claims::getLast);
         }
     }
 }
