@@ -127,6 +127,7 @@ def identity_and_claims(c):
     c.observe("pod", [labels, pod["metadata"].get("generateName"), owners(pod), *(pod["spec"][key] for key in ("hostname", "subdomain", "volumes"))])
     claim = c.get("PersistentVolumeClaim", "data-w-0")
     c.observe("claim", [claim["metadata"]["labels"], claim["metadata"]["annotations"], owners(claim)])
+    c.until(lambda: sum(event["reason"] == "SuccessfulCreate" for event in c.events("w")) >= 4, 30)
     c.observe("events", await_events(c, "w", "SuccessfulCreate"))
     c.patch("Pod", "w-0", {"metadata": {"labels": {"statefulset.kubernetes.io/pod-name": None}}})
     c.observe("label restored", await_events(c, "w", "SuccessfulUpdate"))
