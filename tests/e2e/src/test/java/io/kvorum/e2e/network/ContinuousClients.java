@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -49,7 +50,7 @@ final class ContinuousClients implements AutoCloseable {
                     "GET",
                     client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode());
         } catch (IOException e) {
-            failures.add("GET: " + e);
+            failures.add("GET at " + Instant.now() + ": " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -69,7 +70,7 @@ final class ContinuousClients implements AutoCloseable {
             note("POST", connection.getResponseCode());
             connection.disconnect();
         } catch (IOException e) {
-            failures.add("POST: " + e);
+            failures.add("POST at " + Instant.now() + ": " + e);
         }
     }
 
