@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -33,10 +34,13 @@ final class NginxUpgrade {
     private static final Map<String, String> OLDEST_LABELS = Map.of(Names.NAME_LABEL, "ingress");
 
     static final Duration STALL_REPORT_INTERVAL = Duration.ofMinutes(5);
+    /** nginx closes its ports as soon as it is stopped, and nodes do not report when they have removed it from their rules. */
+    static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final ObjectApi api;
     private final LongSupplier nanoTime;
     private long reportedAt;
+    private OptionalLong replacedAt = OptionalLong.empty();
 
     NginxUpgrade(ObjectApi api, LongSupplier nanoTime) {
         this.api = api;
@@ -106,6 +110,13 @@ final class NginxUpgrade {
                             .asInt(status.path("numberReady").asInt(0));
                     return ready >= Math.max(1, wanted);
                 });
+    }
+
+    /** Returns true once Traefik has served in place of nginx for the drain period. */
+    boolean isDrained(boolean isReplaced) {
+        long now = nanoTime.getAsLong();
+        replacedAt = isReplaced ? OptionalLong.of(replacedAt.orElse(now)) : OptionalLong.empty();
+        return now - replacedAt.orElse(now) >= DRAIN.toNanos();
     }
 
     /**

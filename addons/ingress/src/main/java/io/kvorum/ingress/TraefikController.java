@@ -276,7 +276,7 @@ public final class TraefikController implements AutoCloseable {
                 values,
                 release.manifests(),
                 manifest -> holdsService && manifest.kind().equals("Service"));
-        if (!holdsService && upgrade.isTraefikAvailable()) {
+        if (upgrade.isDrained(!holdsService && upgrade.isTraefikAvailable())) {
             upgrade.removeNginx();
         }
     }
