@@ -72,7 +72,15 @@ record ApiCaller(HttpClient http, URI server, List<String> headers) {
         }
     }
 
+    /** Earlier releases can close a connection without notice after they have rejected a request. */
     private Response send(String method, String path, String body) {
+        Response response = sendOnce(method, path, body);
+        return response.code() == 0 && System.getProperty("distribution") != null
+                ? sendOnce(method, path, body)
+                : response;
+    }
+
+    private Response sendOnce(String method, String path, String body) {
         var request = HttpRequest.newBuilder(server.resolve(path))
                 .timeout(Duration.ofMinutes(1))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
