@@ -55,7 +55,15 @@ public final class KernelSettings {
                     "net/netfilter/nf_conntrack_tcp_timeout_established",
                     "86400",
                     "nf_conntrack",
-                    "idle connections keep the kernel's default timeout"));
+                    "idle connections keep the kernel's default timeout"),
+            // After a pod resets a connection, a new one from the same client port reuses the entry and goes to the
+            // same pod, even if
+            // that pod has left the Service. The default of 10 s is longer than the usual drain period.
+            new Setting(
+                    "net/netfilter/nf_conntrack_tcp_timeout_close",
+                    "1",
+                    "nf_conntrack",
+                    "a few connections may be refused during a rolling update"));
 
     private static final List<Setting> LOOPBACK = List.of(
             new Setting("net/ipv4/conf/all/route_localnet", "1", "", "node ports are unreachable on 127.0.0.1"));

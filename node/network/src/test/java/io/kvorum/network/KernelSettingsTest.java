@@ -92,4 +92,14 @@ class KernelSettingsTest {
 
         assertThat(kernel.resolve("net/netfilter/nf_conntrack_max")).hasContent("1048576");
     }
+
+    @Test
+    void resetConnectionsExpireBeforeATerminatingPodHasDrained() {
+        put("net/netfilter/nf_conntrack_tcp_timeout_close", "10\n");
+
+        KernelSettings.forwarding(kernel, 2, this::load).ensure();
+
+        assertThat(kernel.resolve("net/netfilter/nf_conntrack_tcp_timeout_close"))
+                .hasContent("1");
+    }
 }
