@@ -66,6 +66,7 @@ final class Reconcilers implements AutoCloseable {
                         new ClusterSigners(credentials.ca(), credentials.ca()),
                         List.of(ClusterNetwork.STANDARD.clusterCidr().toString()))
                 .withNodeMonitorGrace(NODE_GRACE)
+                .withLoopbackEndpoints()
                 .withZone(ZoneOffset.UTC);
         var controllers = parts.started("controllers", new ControllerManager(client, informers, config, clock));
         var scheduler = parts.started(

@@ -25,6 +25,7 @@ public final class EndpointSliceController extends KeyedController {
     private static final String BY_SERVICE = "service";
 
     private final ControllerContext context;
+    private final boolean allowsLoopback;
     private final Informer<Service> services;
 
     private final Informer<Node> nodes;
@@ -34,9 +35,10 @@ public final class EndpointSliceController extends KeyedController {
     /** The newly created slices by Service, until the informer shows them. A stale cache would otherwise cause a duplicate. */
     private final Set<String> unseen = ConcurrentHashMap.newKeySet();
 
-    public EndpointSliceController(ControllerContext context) {
+    public EndpointSliceController(ControllerContext context, boolean allowsLoopback) {
         super("endpointslice", 4);
         this.context = context;
+        this.allowsLoopback = allowsLoopback;
         this.services = context.informers().of(Service.class);
 
         this.nodes = context.informers().of(Node.class);
@@ -90,7 +92,7 @@ public final class EndpointSliceController extends KeyedController {
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
                 .filter(PodEndpoint::counts)
-                .filter(pod -> PodEndpoint.isAccepted(pod, slices::find))
+                .filter(pod -> allowsLoopback || !PodEndpoint.hasLoopbackAddress(pod))
                 .filter(pod -> OptionalFields.isTrue(service.getSpec().getPublishNotReadyAddresses()) || hasNode(pod))
                 .toList();
         Slices.Changes changes = Slices.fit(service, backends, present, this::zoneOf);

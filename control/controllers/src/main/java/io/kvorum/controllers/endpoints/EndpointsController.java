@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
@@ -36,7 +35,7 @@ public final class EndpointsController extends KeyedController {
     private record Addresses(List<EndpointAddress> ready, List<EndpointAddress> notReady) {}
 
     private final ControllerContext context;
-    private final Informer<EndpointSlice> slices;
+    private final boolean allowsLoopback;
     private final Informer<Service> services;
 
     private final MutationCache<Endpoints> latest;
@@ -44,10 +43,10 @@ public final class EndpointsController extends KeyedController {
     /** UIDs of the Endpoints that existed when their Service was deleted, until they are deleted too. */
     private final Map<ObjectKey, String> ofDeletedServices = new ConcurrentHashMap<>();
 
-    public EndpointsController(ControllerContext context) {
+    public EndpointsController(ControllerContext context, boolean allowsLoopback) {
         super("endpoints", 4);
         this.context = context;
-        this.slices = context.informers().of(EndpointSlice.class);
+        this.allowsLoopback = allowsLoopback;
         this.services = context.informers().of(Service.class);
 
         Informer<Endpoints> endpoints = context.informers().of(Endpoints.class);
@@ -94,7 +93,7 @@ public final class EndpointsController extends KeyedController {
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
                 .filter(PodEndpoint::counts)
-                .filter(pod -> PodEndpoint.isAccepted(pod, slices::find))
+                .filter(pod -> allowsLoopback || !PodEndpoint.hasLoopbackAddress(pod))
                 .toList();
         List<EndpointSubset> subsets = subsets(service, backends);
         Map<String, String> labels = labels(service);

@@ -6,8 +6,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.model.IpNetwork;
@@ -16,13 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One pod of a Service, with the Service's ports resolved for that pod. Immutable. */
 record PodEndpoint(Pod pod, List<Port> ports) {
-    private static final ObjectKey API_SERVERS = new ObjectKey("default", "kubernetes");
-
     /** A port that the pod listens on. */
     record Port(String name, String protocol, int number, Optional<String> appProtocol) {}
 
@@ -38,17 +33,9 @@ record PodEndpoint(Pod pod, List<Port> ports) {
                 && !pod.getStatus().getPodIP().isEmpty();
     }
 
-    /**
-     * Returns false for a pod with a loopback address, which the API server rejects in endpoints unless it has such an address itself, as
-     * in a test cluster.
-     */
-    static boolean isAccepted(Pod pod, Function<ObjectKey, Optional<EndpointSlice>> slices) {
-        return pod.getStatus() == null
-                || addresses(pod).noneMatch(IpNetwork::isLoopback)
-                || slices.apply(API_SERVERS).map(EndpointSlice::getEndpoints).orElse(List.of()).stream()
-                        .flatMap(endpoint -> endpoint.getAddresses().stream())
-                        .flatMap(address -> IpNetwork.address(address).stream())
-                        .allMatch(IpNetwork::isLoopback);
+    /** Only the API server of a test cluster accepts such a pod in endpoints. */
+    static boolean hasLoopbackAddress(Pod pod) {
+        return addresses(pod).anyMatch(IpNetwork::isLoopback);
     }
 
     private static Stream<IpNetwork> addresses(Pod pod) {

@@ -97,8 +97,8 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(new DisruptionController(context));
         controllers.add(new StaleDisruptionController(context));
         controllers.add(new ClusterRoleController(context));
-        controllers.add(new EndpointsController(context));
-        controllers.add(new EndpointSliceController(context));
+        controllers.add(new EndpointsController(context, config.allowsLoopbackEndpoints()));
+        controllers.add(new EndpointSliceController(context, config.allowsLoopbackEndpoints()));
         controllers.add(new EndpointMirrorController(context));
         NodeIpam ipam = new NodeIpam(
                 context, new PodCidrs(config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6()));

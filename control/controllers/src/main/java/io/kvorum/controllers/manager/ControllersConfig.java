@@ -14,7 +14,8 @@ public record ControllersConfig(
         int nodeMaskIpv6,
         Duration nodeMonitorGrace,
         int endedPodsKept,
-        ZoneId zone) {
+        ZoneId zone,
+        boolean allowsLoopbackEndpoints) {
     public ControllersConfig {
         clusterCidrs = List.copyOf(clusterCidrs);
     }
@@ -24,12 +25,20 @@ public record ControllersConfig(
             String clusterAuthorityPem, CertificateSigners signers, List<String> clusterCidrs) {
         Duration grace = Duration.ofSeconds(40);
         ZoneId zone = ZoneId.systemDefault();
-        return new ControllersConfig(clusterAuthorityPem, signers, clusterCidrs, 24, 64, grace, 12_500, zone);
+        return new ControllersConfig(clusterAuthorityPem, signers, clusterCidrs, 24, 64, grace, 12_500, zone, false);
     }
 
     public ControllersConfig withNodeMaskIpv4(int mask) {
         return new ControllersConfig(
-                clusterAuthorityPem, signers, clusterCidrs, mask, nodeMaskIpv6, nodeMonitorGrace, endedPodsKept, zone);
+                clusterAuthorityPem,
+                signers,
+                clusterCidrs,
+                mask,
+                nodeMaskIpv6,
+                nodeMonitorGrace,
+                endedPodsKept,
+                zone,
+                allowsLoopbackEndpoints);
     }
 
     public ControllersConfig withZone(ZoneId other) {
@@ -41,11 +50,34 @@ public record ControllersConfig(
                 nodeMaskIpv6,
                 nodeMonitorGrace,
                 endedPodsKept,
-                other);
+                other,
+                allowsLoopbackEndpoints);
     }
 
     public ControllersConfig withNodeMonitorGrace(Duration grace) {
         return new ControllersConfig(
-                clusterAuthorityPem, signers, clusterCidrs, nodeMaskIpv4, nodeMaskIpv6, grace, endedPodsKept, zone);
+                clusterAuthorityPem,
+                signers,
+                clusterCidrs,
+                nodeMaskIpv4,
+                nodeMaskIpv6,
+                grace,
+                endedPodsKept,
+                zone,
+                allowsLoopbackEndpoints);
+    }
+
+    /** For a test cluster, whose API server accepts endpoints with loopback addresses. */
+    public ControllersConfig withLoopbackEndpoints() {
+        return new ControllersConfig(
+                clusterAuthorityPem,
+                signers,
+                clusterCidrs,
+                nodeMaskIpv4,
+                nodeMaskIpv6,
+                nodeMonitorGrace,
+                endedPodsKept,
+                zone,
+                true);
     }
 }

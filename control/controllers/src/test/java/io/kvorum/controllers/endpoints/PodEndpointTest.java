@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,17 +30,12 @@ class PodEndpointTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"127.0.0.1,10.0.0.1,false", "127.0.0.1,127.0.0.1,true", "10.42.0.5,10.0.0.1,true"})
-    void aLoopbackPodIpNeedsAnApiServerOnLoopback(String reported, String apiServer, boolean isAccepted) {
+    @CsvSource({"127.0.0.1,true", "10.42.0.5,false"})
+    void aLoopbackPodIpIsRecognized(String reported, boolean isLoopback) {
         Pod pod =
                 new PodBuilder().withNewStatus().withPodIP(reported).endStatus().build();
-        EndpointSlice slice = new EndpointSliceBuilder()
-                .addNewEndpoint()
-                .withAddresses(apiServer)
-                .endEndpoint()
-                .build();
 
-        assertThat(PodEndpoint.isAccepted(pod, _ -> Optional.of(slice))).isEqualTo(isAccepted);
+        assertThat(PodEndpoint.hasLoopbackAddress(pod)).isEqualTo(isLoopback);
         assertThat(address(reported)).contains(reported);
     }
 }
