@@ -88,7 +88,11 @@ final class ClusterClient implements AutoCloseable {
     }
 
     <T> T read(URI server, String path, Class<T> type) throws IOException, InterruptedException {
-        HttpResponse<String> response = get(server, path);
+        return parse(server, path, get(server, path), type);
+    }
+
+    private static <T> T parse(URI server, String path, HttpResponse<String> response, Class<T> type)
+            throws IOException {
         if (response.statusCode() == 404 && path.startsWith("/v1-k3s/")) {
             throw new IOException("%s runs a release without %s".formatted(server.getAuthority(), path));
         }
@@ -101,9 +105,10 @@ final class ClusterClient implements AutoCloseable {
 
     /** Returns an API object; empty if it does not exist. */
     Optional<JsonNode> find(URI server, String path) throws IOException, InterruptedException {
-        return get(server, path).statusCode() == 404
+        HttpResponse<String> response = get(server, path);
+        return response.statusCode() == 404
                 ? Optional.empty()
-                : Optional.of(read(server, path, JsonNode.class));
+                : Optional.of(parse(server, path, response, JsonNode.class));
     }
 
     private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
