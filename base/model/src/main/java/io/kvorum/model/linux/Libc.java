@@ -34,6 +34,8 @@ public enum Libc {
     SETPRIORITY(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
     SETSOCKOPT(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT),
     SOCKET(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
+    /** Returns the address of the text. */
+    STRERROR(JAVA_LONG, JAVA_INT),
     SYNC_FILE_RANGE(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT),
     /** A system call with three numbers and a pointer, such as quotactl_fd. */
     SYSCALL(1, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS),
