@@ -15,11 +15,14 @@ import java.util.stream.Stream;
 public final class Directories {
     private Directories() {}
 
-    /** Creates the directory and its parents with owner-only permissions. */
+    /** Creates the directory and its parents with owner-only permissions, and syncs the new entries. */
     public static void createPrivate(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(directory)) {
+            createPrivate(parent);
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            sync(parent);
         }
     }
 

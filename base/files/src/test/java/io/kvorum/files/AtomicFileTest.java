@@ -48,4 +48,16 @@ class AtomicFileTest {
 
         assertThat(occupied).isDirectory();
     }
+
+    @Test
+    void unchangedContentNeedsNoTemporaryFile() throws IOException {
+        Path file = directory.resolve("token");
+        AtomicFile.write(file, "same", "rw-------");
+        Files.createDirectories(directory.resolve("token.new/obstacle"));
+
+        AtomicFile.write(file, "same", "rw-------");
+
+        assertThat(file).hasContent("same");
+        assertThatThrownBy(() -> AtomicFile.write(file, "else", "rw-------")).isInstanceOf(UncheckedIOException.class);
+    }
 }
