@@ -6,6 +6,7 @@ import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotName;
 import io.kvorum.snapshot.s3.BucketFailure;
 import io.kvorum.snapshot.s3.BucketSnapshot;
+import io.kvorum.snapshot.s3.ObjectMetadata;
 import io.kvorum.snapshot.s3.S3Bucket;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** A server's S3 operations. An S3 failure never affects the local snapshots. Blocks; thread-safe. */
 final class ServerBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ServerBucket.class);
-    /** The maximum number of token hashes fetched per call, because each hash needs one request. */
+    /** The maximum number of snapshots whose metadata is fetched per call, because each needs one request. */
     private static final int MAX_FETCHED = 20;
 
     private final SnapshotSettings settings;
@@ -30,8 +31,8 @@ final class ServerBucket {
     private final S3ConfigSecret secret;
     /** Held for a whole upload, because a new upload deletes unfinished ones as leftovers of a killed process. */
     private final ReentrantLock uploading = new ReentrantLock();
-    /** The token hashes of the snapshots in S3, keyed by location. */
-    private final Map<String, String> tokenHashes = new ConcurrentHashMap<>();
+    /** The metadata of the snapshots in S3, keyed by location. */
+    private final Map<String, ObjectMetadata> metadata = new ConcurrentHashMap<>();
     /** Listings repeat during an outage, so only the first failure is logged. */
     private final AtomicBoolean isListingFailing = new AtomicBoolean();
 
@@ -86,9 +87,9 @@ final class ServerBucket {
     Result list(BucketRequest request) {
         Result result = attempt(request, (bucket, options) -> {
             List<BucketSnapshot> found = bucket.list();
-            fetchTokenHashes(found, bucket);
+            fetchMetadata(found, bucket);
             return found.stream()
-                    .map(each -> each.withTokenHash(tokenHashes.getOrDefault(each.location(), "")))
+                    .map(each -> each.with(metadata.getOrDefault(each.location(), ObjectMetadata.NONE)))
                     .toList();
         });
         if (result.failure().isPresent() && !isListingFailing.getAndSet(true)) {
@@ -99,20 +100,18 @@ final class ServerBucket {
         return result;
     }
 
-    /** Fetches each hash once, because snapshots are immutable: newest first, a few per call. */
-    private void fetchTokenHashes(List<BucketSnapshot> found, S3Bucket bucket) {
-        tokenHashes
-                .keySet()
-                .retainAll(found.stream().map(BucketSnapshot::location).toList());
+    /** Fetches the metadata once, because snapshots are immutable: newest first, a few per call. */
+    private void fetchMetadata(List<BucketSnapshot> found, S3Bucket bucket) {
+        metadata.keySet().retainAll(found.stream().map(BucketSnapshot::location).toList());
         try {
             found.reversed().stream()
-                    .filter(each -> !tokenHashes.containsKey(each.location()))
+                    .filter(each -> !metadata.containsKey(each.location()))
                     .limit(MAX_FETCHED)
-                    .forEach(each -> tokenHashes.put(each.location(), bucket.tokenHash(each.name())));
+                    .forEach(each -> metadata.put(each.location(), bucket.metadata(each.name())));
         } catch (BucketFailure e) {
             LOG.atDebug()
                     .addKeyValue("reason", e.getMessage())
-                    .log("failed to read the token hashes of the snapshots in S3");
+                    .log("failed to read the metadata of the snapshots in S3");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.kvorum.snapshots;
 
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SaveInProgress;
@@ -205,7 +206,7 @@ public final class SnapshotService implements AutoCloseable {
         }
         try {
             long needed = stateBytes * (isCompressed ? 3 : 1) + SPARE_BYTES;
-            long there = Files.getFileStore(present).getUsableSpace();
+            long there = DiskSpace.freeBytes(present);
             if (there < needed) {
                 throw new SnapshotOperationFailed(
                         ("a snapshot may need %d MiB and must leave free space for the datastore, but the disk of %s has "

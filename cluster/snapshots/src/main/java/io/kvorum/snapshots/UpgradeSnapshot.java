@@ -26,13 +26,14 @@ public final class UpgradeSnapshot {
      * Saves the snapshot. Logs a failure instead of throwing it, so that a full disk does not prevent startup.
      *
      * @param password the server token's password
+     * @return false if it failed, so that the next start must try again
      */
-    public static void save(
+    public static boolean save(
             SnapshotSettings settings, String node, String password, Supplier<PointInTimeContent> store, Instant now)
             throws InterruptedException {
         if (!settings.isScheduled()) {
             LOG.atWarn().log("no snapshot is saved before this upgrade, because of --etcd-disable-snapshots");
-            return;
+            return true;
         }
         try (PointInTimeContent content = store.get()) {
             SnapshotService.requireDirectory(settings, settings.directory());
@@ -42,6 +43,7 @@ public final class UpgradeSnapshot {
             SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});
             LOG.atInfo().addKeyValue("file", saved.file()).log("saved a snapshot before the upgrade");
             catalogue.prune(new Retention(PREFIX, node, KEPT).after(saved.name()));
+            return true;
         } catch (SnapshotOperationFailed
                 | SnapshotInaccessible
                 | SnapshotDamaged
@@ -53,6 +55,7 @@ public final class UpgradeSnapshot {
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to save a snapshot before the upgrade; save one before you upgrade further servers");
+            return false;
         }
     }
 }

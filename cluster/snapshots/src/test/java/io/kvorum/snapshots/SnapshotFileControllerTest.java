@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotName;
 import io.kvorum.snapshot.s3.BucketSnapshot;
+import io.kvorum.snapshot.s3.ObjectMetadata;
 import io.kvorum.snapshot.s3.ProxyRules;
 import io.kvorum.snapshot.s3.S3Settings;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ class SnapshotFileControllerTest {
         records.uploaded(there.getFirst(), TOOK);
         await(() -> files().size() == 1);
 
-        there.set(0, there.getFirst().withTokenHash("0123456789ab"));
+        there.set(0, there.getFirst().with(new ObjectMetadata("0123456789ab", Optional.empty())));
         records.uploaded(there.getFirst(), TOOK);
 
         await(() -> files().getFirst()

@@ -10,6 +10,11 @@ public interface SnapshotContent {
     /** Visits all entries of the bucket in key order. A missing bucket has no entries. */
     void scan(EtcdBucket bucket, Visitor visitor);
 
+    /** Returns true if the content comes from a member that may lack committed changes. */
+    default boolean isStale() {
+        return false;
+    }
+
     /** Visits entries. */
     @FunctionalInterface
     interface Visitor {

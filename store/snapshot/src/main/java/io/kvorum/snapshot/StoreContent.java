@@ -1,11 +1,13 @@
 package io.kvorum.snapshot;
 
+import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.StateSnapshot;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.storage.NameKey;
 import io.kvorum.mvcc.storage.Table;
 import io.kvorum.raft.LogPosition;
+import io.kvorum.store.StoreException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -21,9 +23,31 @@ import java.util.stream.Collectors;
  */
 public final class StoreContent implements PointInTimeContent {
     private final StateSnapshot state;
+    private final boolean isStale;
 
     public StoreContent(StateSnapshot state) {
+        this(state, false);
+    }
+
+    private StoreContent(StateSnapshot state, boolean isStale) {
         this.state = state;
+        this.isStale = isStale;
+    }
+
+    /** Captures all committed changes. Without a quorum, captures this member's state as stale, because it may be the last copy. */
+    public static StoreContent of(EmbeddedStore store) {
+        boolean isStale = false;
+        try {
+            store.readBarrier();
+        } catch (StoreException _) {
+            isStale = true;
+        }
+        return new StoreContent(store.freeze(), isStale);
+    }
+
+    @Override
+    public boolean isStale() {
+        return isStale;
     }
 
     @Override

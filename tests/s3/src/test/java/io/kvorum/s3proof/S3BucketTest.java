@@ -63,7 +63,7 @@ class S3BucketTest {
 
         assertThat(uploaded.location()).isEqualTo("s3://backups/edge/site-01/on-demand-h1-1770000000");
         assertThat(bucket.list()).containsExactly(uploaded);
-        assertThat(bucket.tokenHash(saved.name())).isEmpty();
+        assertThat(bucket.metadata(saved.name()).tokenHash()).isEmpty();
         Path back = directory.resolve("back");
         bucket.download(saved.name(), back);
         assertThat(back).hasSameBinaryContentAs(saved.file());

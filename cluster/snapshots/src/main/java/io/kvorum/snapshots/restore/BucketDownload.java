@@ -78,7 +78,11 @@ public final class BucketDownload {
 
     private BucketSnapshot find(String text, S3Bucket bucket) {
         List<BucketSnapshot> all = bucket.list();
-        return switch (SnapshotMatch.of(text, all, ZoneId.systemDefault())) {
+        return switch (SnapshotMatch.of(
+                text,
+                all,
+                ZoneId.systemDefault(),
+                each -> bucket.metadata(each.name()).data())) {
             case SnapshotMatch.Found<BucketSnapshot> found -> {
                 if (!found.isExact()) {
                     notes.accept("\"%s\" resolves to %s, the newest match, taken %s"

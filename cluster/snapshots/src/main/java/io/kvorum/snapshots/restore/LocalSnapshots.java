@@ -57,7 +57,8 @@ public final class LocalSnapshots {
                 ? path.toAbsolutePath().getParent()
                 : directory;
         List<SavedSnapshot> all = new SnapshotCatalogue(place).list();
-        return switch (SnapshotMatch.of(path.getFileName().toString(), all, ZoneId.systemDefault())) {
+        return switch (SnapshotMatch.of(
+                path.getFileName().toString(), all, ZoneId.systemDefault(), SnapshotCatalogue::dataOf)) {
             case SnapshotMatch.Found<SavedSnapshot> found -> {
                 if (!found.isExact()) {
                     notes.accept("\"%s\" resolves to %s, the newest match, taken %s"

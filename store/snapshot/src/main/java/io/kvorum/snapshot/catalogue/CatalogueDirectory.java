@@ -21,6 +21,7 @@ record CatalogueDirectory(Path snapshots, Path metadata) {
     /** The suffix of a snapshot that is being saved. Only a killed process leaves such a file. */
     static final String PART = ".part";
 
+    private static final String UPLOAD = ".upload";
     private static final int MAX_METADATA_BYTES = 1 << 20;
 
     static CatalogueDirectory of(Path snapshots) {
@@ -67,6 +68,14 @@ record CatalogueDirectory(Path snapshots, Path metadata) {
                 Files.deleteIfExists(part);
             }
         }
+        for (String name : Directories.names(snapshots)) {
+            if (name.startsWith(".")
+                    && name.endsWith(UPLOAD)
+                    && own.matcher(name).matches()
+                    && !Files.exists(snapshots.resolve(name.substring(1, name.length() - UPLOAD.length())))) {
+                Files.deleteIfExists(snapshots.resolve(name));
+            }
+        }
         try (Stream<Path> found = Files.list(metadata)) {
             for (Path each : found.filter(Files::isRegularFile).filter(isOwn).toList()) {
                 if (!Files.exists(snapshots.resolve(each.getFileName().toString()))) {
@@ -90,9 +99,15 @@ record CatalogueDirectory(Path snapshots, Path metadata) {
         AtomicFile.publish(part, snapshots.resolve(name.text()));
     }
 
+    /** An empty file that exists while the snapshot has yet to be uploaded. Deleting it also works on a full disk. */
+    Path uploadMarker(String name) {
+        return snapshots.resolve("." + name + UPLOAD);
+    }
+
     void delete(String name) throws IOException {
         Files.deleteIfExists(snapshots.resolve(name));
         Directories.sync(snapshots);
         Files.deleteIfExists(metadata.resolve(name));
+        Files.deleteIfExists(uploadMarker(name));
     }
 }

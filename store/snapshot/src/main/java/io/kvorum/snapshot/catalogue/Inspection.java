@@ -90,6 +90,10 @@ public record Inspection(
         return sum(objects);
     }
 
+    DataVersion data(boolean isStale) {
+        return new DataVersion(clusterUid, status.revision().value(), isStale, objects.isEmpty());
+    }
+
     static long sum(SortedMap<String, Long> objects) {
         return objects.values().stream().mapToLong(Long::longValue).sum();
     }

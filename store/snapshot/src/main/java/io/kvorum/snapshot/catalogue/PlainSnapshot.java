@@ -1,5 +1,6 @@
 package io.kvorum.snapshot.catalogue;
 
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,10 +34,7 @@ public final class PlainSnapshot implements AutoCloseable {
                     "." + file.getFileName() + "-" + ProcessHandle.current().pid() + CatalogueDirectory.PART);
             Files.deleteIfExists(plain);
             try {
-                ZipArchive.unpack(
-                        file,
-                        plain,
-                        Files.getFileStore(directory.toAbsolutePath()).getUsableSpace());
+                ZipArchive.unpack(file, plain, DiskSpace.freeBytes(directory.toAbsolutePath()));
             } catch (RuntimeException e) {
                 Files.deleteIfExists(plain);
                 throw e;

@@ -1,11 +1,12 @@
 package io.kvorum.snapshot.catalogue;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 
 /**
  * Selects the snapshots to delete among those that one node saved under one name.
@@ -21,14 +22,41 @@ public record Retention(String prefix, String node, int keep, Optional<SnapshotN
         return new Retention(prefix, node, keep, Optional.of(saved));
     }
 
-    /** @param snapshots the oldest first */
-    public <T> List<T> expired(List<T> snapshots, Function<T, SnapshotName> name) {
-        Pattern own = Pattern.compile(Pattern.quote(prefix + "-" + node + "-") + "\\d+(\\.zip)?");
-        List<T> matching = snapshots.stream()
-                .filter(each -> own.matcher(name.apply(each).text()).matches())
-                .sorted(Comparator.comparingInt(each -> rank(name.apply(each))))
+    /**
+     * Returns the snapshots that {@code keep} later, intact ones supersede. A stale or empty snapshot, or one of another cluster,
+     * therefore never displaces a good one.
+     *
+     * @param snapshots the oldest first
+     */
+    public <S extends NamedSnapshot> List<S> expired(
+            List<S> snapshots, Function<S, Optional<DataVersion>> versions, Predicate<S> isIntact) {
+        List<S> matching = snapshots.stream()
+                .filter(each -> each.name().prefixOn(node).equals(Optional.of(prefix)))
+                .sorted(Comparator.comparingInt(each -> rank(each.name())))
                 .toList();
-        return matching.subList(0, Math.max(0, matching.size() - keep));
+        if (matching.size() <= keep) {
+            return List.of();
+        }
+        List<Optional<DataVersion>> data = matching.stream().map(versions).toList();
+        List<S> expired = new ArrayList<>();
+        for (int old = 0; old < matching.size() - keep; old++) {
+            int successors = 0;
+            for (int later = matching.size() - 1; later > old && successors < keep; later--) {
+                if (supersedes(data.get(later), data.get(old)) && isIntact.test(matching.get(later))) {
+                    successors++;
+                }
+            }
+            if (successors == keep) {
+                expired.add(matching.get(old));
+            }
+        }
+        return expired;
+    }
+
+    /** A snapshot without a recorded version may be good or not, so it is protected like a good one, and supersedes only its like. */
+    private static boolean supersedes(Optional<DataVersion> later, Optional<DataVersion> old) {
+        return later.map(known -> old.map(known::supersedes).orElse(!known.isStale() && !known.isEmpty()))
+                .orElse(old.isEmpty());
     }
 
     /** Ranks a snapshot for retention. A snapshot with a later date than the one just saved was taken before the clock was set back. */

@@ -6,5 +6,10 @@ package io.kvorum.snapshot.catalogue;
  * @param prefix the first part of its name
  * @param node the node that saves it, which is the second part
  * @param tokenHash identifies the cluster's token; empty if unknown
+ * @param needsUpload true to record that the snapshot has yet to be uploaded
  */
-public record SaveOptions(String prefix, String node, boolean isCompressed, String tokenHash) {}
+public record SaveOptions(String prefix, String node, boolean isCompressed, String tokenHash, boolean needsUpload) {
+    public SaveOptions(String prefix, String node, boolean isCompressed, String tokenHash) {
+        this(prefix, node, isCompressed, tokenHash, false);
+    }
+}

@@ -17,4 +17,9 @@ public record SavedSnapshot(
     public String location() {
         return "file://" + file.toAbsolutePath();
     }
+
+    @Override
+    public Optional<DataVersion> data() {
+        return particulars.flatMap(SnapshotDetails::data);
+    }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.snapshot.catalogue;
 
+import io.kvorum.files.Directories;
 import io.kvorum.snapshot.SnapshotContent;
+import io.kvorum.snapshot.SnapshotFile;
 import io.kvorum.snapshot.SnapshotStatus;
 import io.kvorum.snapshot.SnapshotWriter;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
@@ -13,9 +15,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /**
  * The snapshots in a directory. A snapshot gets its final name only after it is synced and verified. Thread-safe; one process at a time
@@ -26,6 +33,9 @@ public final class SnapshotCatalogue {
     private final CatalogueDirectory directory;
     /** Held during disk I/O, because concurrent saves would only slow each other down. */
     private final ReentrantLock saving = new ReentrantLock();
+
+    /** The modification times of the files that pruning found intact, so that not every save reads all retained snapshots. */
+    private final Map<SavedSnapshot, Long> verified = new ConcurrentHashMap<>();
 
     public SnapshotCatalogue(Path directory) {
         this.path = directory;
@@ -58,11 +68,15 @@ public final class SnapshotCatalogue {
                 if (order.isCompressed()) {
                     compress(part, name, zip, progress);
                 }
+                if (order.needsUpload()) {
+                    Files.write(directory.uploadMarker(name.text()), new byte[0]);
+                    Directories.sync(path);
+                }
                 Instant takenAt = name.takenAt().orElse(now);
                 directory.publish(
                         order.isCompressed() ? zip : part,
                         name,
-                        SnapshotDetails.of(order.node(), takenAt, order.tokenHash(), seen));
+                        SnapshotDetails.of(order.node(), takenAt, order.tokenHash(), seen, content.isStale()));
                 return read(path.resolve(name.text())).orElseThrow();
             } finally {
                 Files.deleteIfExists(part);
@@ -174,9 +188,77 @@ public final class SnapshotCatalogue {
 
     /** Deletes the snapshots that the retention policy selects, and returns them. */
     public List<SavedSnapshot> prune(Retention retention) {
-        List<SavedSnapshot> old = retention.expired(list(), SavedSnapshot::name);
+        List<SavedSnapshot> all = list();
+        verified.keySet().retainAll(Set.copyOf(all));
+        List<SavedSnapshot> old = retention.expired(all, SavedSnapshot::data, this::isStillIntact);
         old.forEach(each -> delete(each.name()));
         return List.copyOf(old);
+    }
+
+    private boolean isStillIntact(SavedSnapshot snapshot) {
+        Long modified = snapshot.file().toFile().lastModified();
+        boolean isIntact = modified.equals(verified.get(snapshot)) || isIntact(snapshot.file());
+        if (isIntact) {
+            verified.put(snapshot, modified);
+        }
+        return isIntact;
+    }
+
+    /** Returns the intact, non-empty snapshot with the newest data; empty if there is none or the directory is unreadable. */
+    public Optional<SavedSnapshot> newestGood() {
+        List<SavedSnapshot> left;
+        try {
+            left = new ArrayList<>(list());
+        } catch (SnapshotInaccessible _) {
+            return Optional.empty();
+        }
+        Map<SavedSnapshot, Optional<DataVersion>> known = new HashMap<>();
+        Function<SavedSnapshot, Optional<DataVersion>> versions =
+                each -> known.computeIfAbsent(each, SnapshotCatalogue::dataOf);
+        while (!left.isEmpty()) {
+            SavedSnapshot newest = SnapshotSelection.newest(left, versions).orElseThrow();
+            if (versions.apply(newest).filter(DataVersion::isEmpty).isEmpty() && isIntact(newest.file())) {
+                return Optional.of(newest);
+            }
+            left.remove(newest);
+        }
+        return Optional.empty();
+    }
+
+    public boolean needsUpload(SavedSnapshot snapshot) {
+        return Files.exists(directory.uploadMarker(snapshot.name().text()));
+    }
+
+    public void clearUploadMarker(SavedSnapshot snapshot) {
+        Path marker = directory.uploadMarker(snapshot.name().text());
+        try {
+            Files.deleteIfExists(marker);
+        } catch (IOException e) {
+            throw new SnapshotInaccessible(marker, "delete", e);
+        }
+    }
+
+    /** Returns the recorded version, or else reads it from the snapshot, such as another host's. Empty if the file is unreadable. */
+    public static Optional<DataVersion> dataOf(SavedSnapshot snapshot) {
+        try {
+            return snapshot.data().or(() -> Optional.of(inspect(snapshot.file()).data(false)));
+        } catch (SnapshotDamaged | SnapshotInaccessible _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns true if the file is readable and matches its checksum. Writes nothing. */
+    public static boolean isIntact(Path file) {
+        try {
+            if (file.toString().endsWith(SnapshotName.COMPRESSED)) {
+                ZipArchive.verify(file);
+            } else {
+                SnapshotFile.open(file).close();
+            }
+            return true;
+        } catch (SnapshotDamaged | SnapshotInaccessible | IOException | IllegalArgumentException _) {
+            return false;
+        }
     }
 
     /** Reads a whole snapshot. A compressed one is first unpacked next to the archive. */

@@ -17,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param hash as shown by etcdctl
  * @param tokenHash identifies the token that decrypts the cluster's CAs in the snapshot; empty if unknown
  * @param objects the number of live Kubernetes objects, by kind
+ * @param data empty if an earlier release saved the snapshot
  */
 public record SnapshotDetails(
         String node,
@@ -26,7 +27,8 @@ public record SnapshotDetails(
         long entries,
         long uncompressedBytes,
         String tokenHash,
-        SortedMap<String, Long> objects) {
+        SortedMap<String, Long> objects,
+        Optional<DataVersion> data) {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
 
     public SnapshotDetails {
@@ -38,7 +40,7 @@ public record SnapshotDetails(
         return Inspection.sum(objects);
     }
 
-    static SnapshotDetails of(String node, Instant takenAt, String tokenHash, Inspection seen) {
+    static SnapshotDetails of(String node, Instant takenAt, String tokenHash, Inspection seen, boolean isStale) {
         return new SnapshotDetails(
                 node,
                 takenAt,
@@ -47,7 +49,8 @@ public record SnapshotDetails(
                 seen.status().totalKeys(),
                 seen.status().totalBytes(),
                 tokenHash,
-                seen.objects());
+                seen.objects(),
+                Optional.of(seen.data(isStale)));
     }
 
     String toJson() {
@@ -59,6 +62,7 @@ public record SnapshotDetails(
         tree.put("entries", entries);
         tree.put("uncompressedBytes", uncompressedBytes);
         tree.put("tokenHash", tokenHash);
+        data.ifPresent(known -> tree.put("cluster", known.cluster()).put("stale", known.isStale()));
         ObjectNode kinds = tree.putObject("objects");
         objects.forEach(kinds::put);
         return JSON.writeValueAsString(tree) + "\n";
@@ -80,7 +84,13 @@ public record SnapshotDetails(
                     tree.path("entries").asLong(),
                     tree.path("uncompressedBytes").asLong(),
                     tree.path("tokenHash").asString(),
-                    objects));
+                    objects,
+                    tree.optional("cluster")
+                            .map(cluster -> new DataVersion(
+                                    cluster.asString(),
+                                    tree.path("revision").asLong(),
+                                    tree.path("stale").asBoolean(false),
+                                    objects.isEmpty()))));
         } catch (JacksonException | DateTimeException e) {
             return Optional.empty();
         }

@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,16 +39,25 @@ public sealed interface SnapshotMatch<S extends NamedSnapshot> {
      * @param zone the time zone of the date
      */
     static <S extends NamedSnapshot> SnapshotMatch<S> of(String text, List<S> all, ZoneId zone) {
+        return of(text, all, zone, NamedSnapshot::data);
+    }
+
+    /** @param versions looks up the data of a match, by which the newest is determined */
+    static <S extends NamedSnapshot> SnapshotMatch<S> of(
+            String text, List<S> all, ZoneId zone, Function<S, Optional<DataVersion>> versions) {
         for (S each : all) {
             if (each.name().text().equals(text)) {
                 return new Found<>(each, true);
             }
         }
         Comparator<S> byTime = Comparator.comparing(NamedSnapshot::createdAt);
-        Optional<S> newest = all.stream()
+        List<S> matches = all.stream()
                 .filter(each -> !text.isEmpty() && each.name().text().startsWith(text))
-                .max(byTime)
-                .or(() -> all.stream().filter(each -> isOfDay(text, each, zone)).max(byTime));
+                .toList();
+        if (matches.isEmpty()) {
+            matches = all.stream().filter(each -> isOfDay(text, each, zone)).toList();
+        }
+        Optional<S> newest = SnapshotSelection.newest(matches, versions);
         return newest.<SnapshotMatch<S>>map(each -> new Found<>(each, false))
                 .orElseGet(() ->
                         new Missing<>(all.stream().sorted(byTime.reversed()).toList()));

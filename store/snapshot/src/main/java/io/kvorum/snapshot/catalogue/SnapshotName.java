@@ -33,6 +33,13 @@ public record SnapshotName(String text) implements Comparable<SnapshotName> {
         return text.endsWith(COMPRESSED);
     }
 
+    /** Returns the prefix; empty if the name does not end in this node's name and a time. */
+    public Optional<String> prefixOn(String node) {
+        Matcher own = Pattern.compile("(.*)-" + Pattern.quote(node) + "-\\d+(\\.zip)?")
+                .matcher(text);
+        return own.matches() ? Optional.of(own.group(1)) : Optional.empty();
+    }
+
     /** The creation time, if the name contains it. */
     public Optional<Instant> takenAt() {
         Matcher timed = TIMED.matcher(text);

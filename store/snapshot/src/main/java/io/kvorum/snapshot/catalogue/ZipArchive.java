@@ -2,6 +2,7 @@ package io.kvorum.snapshot.catalogue;
 
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -66,6 +67,16 @@ final class ZipArchive {
             throw damaged(zip, "it is truncated");
         } catch (IOException e) {
             throw new SnapshotInaccessible(zip, "unpack", e);
+        }
+    }
+
+    /** Verifies the archive's checksum without using disk space. */
+    static void verify(Path zip) throws IOException {
+        try (var in = new ZipInputStream(new BufferedInputStream(Files.newInputStream(zip), BUFFER_BYTES))) {
+            if (in.getNextEntry() == null) {
+                throw damaged(zip, "it is not a zip file, or it is empty");
+            }
+            in.transferTo(OutputStream.nullOutputStream());
         }
     }
 

@@ -35,10 +35,6 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
  */
 public final class S3Bucket implements AutoCloseable {
     static final String SUM = "kvorum-sha256";
-    /** The metadata key that K3s uses. */
-    private static final String NODE = "k3s-node-name";
-
-    private static final String TOKEN_HASH = "k3s-token-hash";
     /** The prefix under which K3s stores a snapshot's metadata, as an object of the same name. */
     private static final String K3S_METADATA = ".metadata/";
     /** An ETag that is derived from the content, of a simple or a multipart upload. Other ETags cannot be verified. */
@@ -70,18 +66,28 @@ public final class S3Bucket implements AutoCloseable {
         return attempt("upload " + name, () -> {
             Map<String, String> metadata = new TreeMap<>();
             metadata.put(SUM, Checksums.sha256(snapshot.file()));
-            snapshot.particulars().ifPresent(known -> {
-                metadata.put(NODE, known.node());
-                metadata.put(TOKEN_HASH, known.tokenHash());
-            });
-            metadata.values().removeIf(String::isEmpty);
+            snapshot.particulars().map(ObjectMetadata::headers).ifPresent(metadata::putAll);
             new IncompleteUploads(client, bucket(), deadline)
                     .abortBefore(settings.place().prefix(), name);
             String tag = new Upload(client, bucket(), key(name), snapshot.file(), deadline).send(metadata, progress);
-            verify(snapshot, tag, deadline);
-            return new BucketSnapshot(
-                    name, settings, snapshot.sizeBytes(), snapshot.createdAt(), metadata.getOrDefault(TOKEN_HASH, ""));
+            try {
+                verify(snapshot, tag, deadline);
+            } catch (BucketFailure damaged) {
+                discard(name, damaged);
+                throw damaged;
+            }
+            return new BucketSnapshot(name, settings, snapshot.sizeBytes(), snapshot.createdAt(), "")
+                    .with(ObjectMetadata.parse(metadata));
         });
+    }
+
+    /** Deletes a damaged upload, which would otherwise count towards the retention and be selected for a restore. */
+    private void discard(SnapshotName name, BucketFailure damaged) {
+        try {
+            delete(name);
+        } catch (BucketFailure e) {
+            damaged.addSuppressed(e);
+        }
     }
 
     private void verify(SavedSnapshot snapshot, String tag, Deadline deadline) throws IOException {
@@ -147,15 +153,18 @@ public final class S3Bucket implements AutoCloseable {
         }
     }
 
-    /** The hash of the server token that decrypts a snapshot; empty if it is not available. */
-    public String tokenHash(SnapshotName name) {
+    /** Fetches a snapshot's metadata, which a listing does not include. */
+    public ObjectMetadata metadata(SnapshotName name) {
         Deadline deadline = Deadline.in(settings.timeout());
-        return attempt(
-                "look at " + name,
-                () -> client.headObject(request ->
+        return attempt("read the metadata of " + name, () -> {
+            try {
+                return ObjectMetadata.parse(client.headObject(request ->
                                 request.bucket(bucket()).key(key(name)).overrideConfiguration(deadline::limit))
-                        .metadata()
-                        .getOrDefault(TOKEN_HASH, ""));
+                        .metadata());
+            } catch (NoSuchKeyException _) {
+                return ObjectMetadata.NONE;
+            }
+        });
     }
 
     /**
@@ -182,7 +191,8 @@ public final class S3Bucket implements AutoCloseable {
 
     /** Deletes the snapshots that the retention policy selects, and returns them. */
     public List<BucketSnapshot> prune(Retention retention) {
-        List<BucketSnapshot> old = retention.expired(list(), BucketSnapshot::name);
+        List<BucketSnapshot> old =
+                retention.expired(list(), each -> metadata(each.name()).data(), _ -> true);
         old.forEach(each -> delete(each.name()));
         return List.copyOf(old);
     }
