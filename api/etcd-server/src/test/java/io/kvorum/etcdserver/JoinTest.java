@@ -190,6 +190,25 @@ class JoinTest {
     }
 
     @Test
+    void promotionResumesAfterARestartOfAllMembers() {
+        Member one = member(1);
+        Member two = member(2);
+        EmbeddedStore first = first(one);
+        first.members().add(two.id(), urls(two), false);
+        // Leaves the state between the two steps of a promotion: a member record, and no place in the configuration.
+
+        logs.getLast().remove(two.id(), TIMEOUT);
+        first.close();
+        stores.clear();
+
+        EmbeddedStore restarted = first(one);
+        EmbeddedStore second = open(two, List.of());
+        restarted.members().resumePromotion(two.id());
+
+        assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
+    }
+
+    @Test
     void learnerIsPromotedOnlyOnRequest() {
         EmbeddedStore first = first(member(1));
         Member two = member(2);

@@ -29,7 +29,7 @@ public final class EtcdMemberManager implements StoreMembers {
 
     private final Members members;
     private final long clusterId;
-    /** Queues concurrent joins. A server that waits too long is told to retry. */
+    /** Queues the additions of members, but not their catching up. A server that waits too long is told to retry. */
     private final Semaphore turn = new Semaphore(1, true);
 
     public EtcdMemberManager(Members members, long clusterId) {
@@ -60,12 +60,14 @@ public final class EtcdMemberManager implements StoreMembers {
             if (!turn.tryAcquire(ENTRY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new JoinRejected("other servers are joining; try again", false);
             }
+            MemberId id;
             try {
-                takeIn(nodeName, newcomer);
-                return all();
+                id = add(nodeName, newcomer);
             } finally {
                 turn.release();
             }
+            awaitVote(id, newcomer);
+            return all();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new JoinRejected("this server is shutting down; try another server", false);
@@ -74,7 +76,7 @@ public final class EtcdMemberManager implements StoreMembers {
         }
     }
 
-    private void takeIn(String nodeName, StoreMember newcomer) {
+    private MemberId add(String nodeName, StoreMember newcomer) {
         var id = new MemberId(Long.parseUnsignedLong(newcomer.id(), 16));
         if (find(id).isEmpty()) {
             clearPlace(nodeName, newcomer);
@@ -84,12 +86,21 @@ public final class EtcdMemberManager implements StoreMembers {
                     .addKeyValue("member", id)
                     .addKeyValue("peer-urls", newcomer.peerUrls())
                     .log("a server is joining");
+        } else {
+            members.resumePromotion(id);
         }
+        return id;
+    }
+
+    private void awaitVote(MemberId id, StoreMember newcomer) {
         if (find(id).map(ClusterMember::isLearner).orElse(false)) {
             members.awaitCaughtUp(id, ENTRY_LIMIT);
             members.promote(id);
         }
         if (!members.awaitVote(id, ENTRY_LIMIT)) {
+            if (find(id).filter(EtcdMemberManager::answers).isPresent()) {
+                throw new JoinRejected("member %s is still catching up".formatted(id), false);
+            }
             throw new JoinRejected(
                     "member %s at %s has not caught up within %d s; is its port 2380 open to the other servers?"
                             .formatted(id, newcomer.peerUrls(), ENTRY_LIMIT.toSeconds()),

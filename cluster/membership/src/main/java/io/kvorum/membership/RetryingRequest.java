@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,19 +32,26 @@ public final class RetryingRequest {
 
     private final CountDownLatch closing;
     private final @Nullable Duration limit;
+    private final LongSupplier progress;
 
-    private RetryingRequest(CountDownLatch closing, @Nullable Duration limit) {
+    private RetryingRequest(CountDownLatch closing, @Nullable Duration limit, LongSupplier progress) {
         this.closing = closing;
         this.limit = limit;
+        this.progress = progress;
     }
 
     public static RetryingRequest within(Duration limit) {
-        return new RetryingRequest(new CountDownLatch(1), limit);
+        return whileProgressing(limit, () -> 0);
+    }
+
+    /** @param limit counts from the last attempt during which {@code progress} changed */
+    static RetryingRequest whileProgressing(Duration limit, LongSupplier progress) {
+        return new RetryingRequest(new CountDownLatch(1), limit, progress);
     }
 
     /** @param closing stops the retries */
     public static RetryingRequest until(CountDownLatch closing) {
-        return new RetryingRequest(closing, null);
+        return new RetryingRequest(closing, null, () -> 0);
     }
 
     /**
@@ -52,6 +60,7 @@ public final class RetryingRequest {
      */
     public <T> T send(String what, Request<T> request) throws InterruptedException, Unanswered {
         long begun = System.nanoTime();
+        long reached = progress.getAsLong();
         Set<String> logged = new HashSet<>();
         do {
             String reason;
@@ -75,7 +84,11 @@ public final class RetryingRequest {
                         .addKeyValue("reason", reason)
                         .log("the request failed on all servers, retrying");
             }
-            if (limit != null && System.nanoTime() - begun > limit.toNanos()) {
+            long now = progress.getAsLong();
+            if (now != reached) {
+                reached = now;
+                begun = System.nanoTime();
+            } else if (limit != null && System.nanoTime() - begun > limit.toNanos()) {
                 throw new Unanswered(reason);
             }
         } while (!closing.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));

@@ -4,6 +4,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.raft.Join;
 import io.kvorum.supervisor.AgentTokenDigest;
 import io.kvorum.supervisor.BootstrapFiles;
 import io.kvorum.supervisor.ClusterSettings;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -35,7 +37,9 @@ public final class ServerJoin {
     /** How long a joining server waits for the first server, which may be starting at the same time. */
     private static final Duration CONTACT_LIMIT = Duration.ofMinutes(5);
 
-    private static final Duration ENTRY_LIMIT = Duration.ofMinutes(5);
+    /** The time without progress after which a join fails. */
+    private static final Duration STALL_LIMIT = Duration.ofMinutes(5);
+
     private static final Duration ONE_ENTRY_LIMIT = Duration.ofSeconds(90);
 
     private final TrustedCluster cluster;
@@ -196,8 +200,21 @@ public final class ServerJoin {
      *
      * @param node the name of this server's node
      * @param peerUrl the URL at which other members reach this one
+     * @param join the join of the member's log; this method closes it
      */
+    public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl, Join join)
+            throws InterruptedException {
+        try (join) {
+            enter(node, member, peerUrl, clientUrl, join::progress);
+        }
+    }
+
     public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl)
+            throws InterruptedException {
+        enter(node, member, peerUrl, clientUrl, () -> 0);
+    }
+
+    private void enter(String node, MemberIdentity member, String peerUrl, String clientUrl, LongSupplier progress)
             throws InterruptedException {
         ObjectNode request = JsonMapper.shared().createObjectNode();
         request.put("node", node).put("ID", member.id().toString()).put("name", member.name());
@@ -206,10 +223,19 @@ public final class ServerJoin {
         byte[] body = request.toString().getBytes(StandardCharsets.UTF_8);
         Set<URI> servers = new LinkedHashSet<>();
         servers.add(cluster.server());
-        retrying(ENTRY_LIMIT, "join the cluster", () -> {
-            servers.addAll(otherServers());
-            return enterByAnyOf(servers, body);
-        });
+        try {
+            RetryingRequest.whileProgressing(STALL_LIMIT, progress).send("join the cluster", () -> {
+                servers.addAll(otherServers());
+                return enterByAnyOf(servers, body);
+            });
+        } catch (SupervisorRejected e) {
+            throw new OperatorError("cannot join the cluster: " + e.getMessage(), e);
+        } catch (RetryingRequest.Unanswered e) {
+            throw new OperatorError(
+                    "could not join the cluster: no progress for %d s: %s"
+                            .formatted(STALL_LIMIT.toSeconds(), e.getMessage()),
+                    e);
+        }
         LOG.atInfo().addKeyValue("member", member.name()).log("this server is a voting member");
     }
 

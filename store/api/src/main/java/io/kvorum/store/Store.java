@@ -92,6 +92,17 @@ public interface Store extends AutoCloseable {
     /** The time since which this replica has had no leader; empty if it has one. Cheap enough for every read. */
     Optional<Instant> leaderlessSince();
 
+    /**
+     * Makes every later transaction check atomically that the key does not exist. If it exists, the transaction writes nothing and the
+     * store stops with this reason. Only the stores that several servers share implement it.
+     */
+    default void stopIfPresent(Key key, String reason) {
+        throw new UnsupportedOperationException("this datastore is not shared");
+    }
+
+    /** @throws StoreException.Stopped if a SQL store or an external etcd serves nothing until a restart; not thrown during an outage */
+    default void rejectIfStopped() {}
+
     /** A human-readable reason why writes are rejected during an outage, such as {@code no quorum}. */
     default String outageReason() {
         return "no quorum";

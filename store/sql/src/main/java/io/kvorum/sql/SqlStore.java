@@ -168,6 +168,7 @@ public final class SqlStore implements Store {
     }
 
     /** @throws StoreException.Stopped if the store serves nothing until a restart; not thrown during an outage of the database */
+    @Override
     public void rejectIfStopped() {
         database.rejectIfStopped();
     }

@@ -117,6 +117,17 @@ public final class Members {
         return clusterMember(record, asLearner);
     }
 
+    /**
+     * Adds a member as a learner again if its promotion was interrupted while it was absent from the Raft configuration. After a restart,
+     * the leader cannot distinguish such a member from an outdated record, so the member must request this.
+     */
+    public void resumePromotion(MemberId id) {
+        if (log.members().stream().noneMatch(one -> one.id().equals(id))) {
+            InetSocketAddress address = PeerUrls.address(member(id).peerUrls());
+            change(() -> log.addLearner(new Member(id, address, true), TIMEOUT), Reason.UNAVAILABLE);
+        }
+    }
+
     /** Waits until a learner, which need not be running yet, may be promoted. Returns false on timeout. */
     public boolean awaitCaughtUp(MemberId id, Duration timeout) {
         member(id);

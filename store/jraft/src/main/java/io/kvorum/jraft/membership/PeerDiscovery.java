@@ -62,6 +62,7 @@ public final class PeerDiscovery {
 
     private volatile @Nullable PeerClient client;
     private volatile Runnable afterProbe = () -> {};
+    private volatile boolean isJoining;
 
     public PeerDiscovery(
             Node node,
@@ -99,6 +100,12 @@ public final class PeerDiscovery {
 
     public void stop() {
         task.cancel();
+    }
+
+    /** A joining learner has no timeout, because its join request adds it again, however long the cluster was down. */
+    void setJoining(boolean isJoining) {
+        strangerSince.set(0);
+        this.isJoining = isJoining;
     }
 
     public boolean hasLeader() {
@@ -248,6 +255,9 @@ public final class PeerDiscovery {
             return; // this member is still being added
         }
         boolean hasVoted = !before.get().isLearner();
+        if (isJoining && !hasVoted) {
+            return;
+        }
         long now = System.nanoTime();
         strangerSince.compareAndSet(0, now);
         if (hasVoted || now - strangerSince.get() > LEARNER_TIMEOUT.toNanos()) {

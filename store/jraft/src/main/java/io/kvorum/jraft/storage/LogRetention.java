@@ -3,6 +3,7 @@ package io.kvorum.jraft.storage;
 import io.kvorum.jraft.wire.FollowerReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -27,6 +28,7 @@ public final class LogRetention {
     private final int intervalEntries;
     private final Supplier<List<FollowerReport>> followers;
     private final LongSupplier freeDiskBytes;
+    private BooleanSupplier isTransferring = () -> false;
     private long markIndex;
     private long markBytes;
 
@@ -47,6 +49,11 @@ public final class LogRetention {
         markBytes = Math.max(markBytes, passedBytes);
     }
 
+    /** Also postpones the snapshot while a state transfer can resume, even if its receiver does not respond. */
+    public synchronized void postponeWhile(BooleanSupplier isTransferring) {
+        this.isTransferring = isTransferring;
+    }
+
     public synchronized boolean isMarkDue(long index, long passedBytes) {
         long entries = index - markIndex;
         long bytes = passedBytes - markBytes;
@@ -55,7 +62,7 @@ public final class LogRetention {
         }
         return entries >= MAX_POSTPONED_ENTRIES
                 || bytes >= MAX_POSTPONED_BYTES
-                || followers.get().stream().noneMatch(this::needsOlderEntries)
+                || (!isTransferring.getAsBoolean() && followers.get().stream().noneMatch(this::needsOlderEntries))
                 || bytes >= freeDiskBytes.getAsLong();
     }
 

@@ -11,11 +11,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
     private static final String UNCHECKED = "unchecked";
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(15);
 
     /** The number of downloaded bytes between two syncs. One large sync at the end would stall other writers of the disk. */
     private static final long SYNC_EVERY_BYTES = 16 << 20;
@@ -42,6 +45,7 @@ public final class IncomingState {
     private final ScheduledExecutorService timers;
     private final ReentrantLock downloading = new ReentrantLock();
     private final AtomicBoolean isFailing = new AtomicBoolean();
+    private final AtomicLong steps = new AtomicLong();
     private long downloads;
 
     public IncomingState(Path directory, Space space, ScheduledExecutorService timers) {
@@ -51,6 +55,15 @@ public final class IncomingState {
         if (Files.exists(directory)) {
             scheduleDiscard(0);
         }
+    }
+
+    /** Returns a number that grows while the leader copies its state, and while this member downloads or verifies it. */
+    public long steps() {
+        return steps.get();
+    }
+
+    void recordStep() {
+        steps.incrementAndGet();
     }
 
     /** Records the outcome of a download. Returns true for the first failure since the last success. */
@@ -74,8 +87,9 @@ public final class IncomingState {
                 throw new IOException("this member has no space for the state; free space on its disk");
             }
             for (Map.Entry<String, Path> file : files.entrySet()) {
-                fetch(remote, file.getKey(), file.getValue());
-                verify(file.getKey(), file.getValue(), listing.getFileMeta(file.getKey()));
+                LocalFileMeta expected = listing.getFileMeta(file.getKey());
+                fetch(remote, file.getKey(), file.getValue(), StateFiles.length(expected));
+                verify(file.getKey(), file.getValue(), expected);
             }
             return files;
         } catch (IOException e) {
@@ -109,10 +123,12 @@ public final class IncomingState {
         return files;
     }
 
-    private static void fetch(RemoteFiles remote, String name, Path file) throws IOException, InterruptedException {
+    private void fetch(RemoteFiles remote, String name, Path file, long length)
+            throws IOException, InterruptedException {
         var chunkSize = new ChunkSize();
         try (var out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             long synced = out.size();
+            long loggedNanos = System.nanoTime();
             boolean isLast = false;
             while (!isLast) {
                 long start = System.nanoTime();
@@ -120,6 +136,11 @@ public final class IncomingState {
                 chunkSize.record(System.nanoTime() - start);
                 for (ByteBuffer bytes = chunk.bytes().asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
                     out.write(bytes);
+                    recordStep();
+                }
+                if (start - loggedNanos > LOG_INTERVAL.toNanos()) {
+                    loggedNanos = start;
+                    LOG.atInfo().addKeyValue("bytes", out.size() + "/" + length).log("receiving the leader's state");
                 }
                 isLast = chunk.isLast();
                 if (isLast || out.size() - synced >= SYNC_EVERY_BYTES) {
@@ -130,10 +151,10 @@ public final class IncomingState {
         }
     }
 
-    private static void verify(String name, Path file, LocalFileMeta expected) throws IOException {
+    private void verify(String name, Path file, LocalFileMeta expected) throws IOException {
         long length = StateFiles.length(expected);
         boolean isIntact = expected.hasChecksum()
-                ? StateFiles.describe(file).equals(expected)
+                ? StateFiles.describe(file, this::recordStep).equals(expected)
                 : length == 0 || length == Files.size(file);
         if (!isIntact) {
             Files.delete(file);

@@ -35,6 +35,12 @@ public final class LeaderFiles implements RemoteFiles {
 
     @Override
     public Chunk read(String name, long offset, int maxBytes) throws IOException, InterruptedException {
+        return read(name, offset, maxBytes, () -> {});
+    }
+
+    @Override
+    public Chunk read(String name, long offset, int maxBytes, Runnable whileCopying)
+            throws IOException, InterruptedException {
         GetFileRequest request = GetFileRequest.newBuilder()
                 .setReaderId(readerId)
                 .setFilename(name)
@@ -54,6 +60,7 @@ public final class LeaderFiles implements RemoteFiles {
             if (error.getErrorCode() != RaftError.EAGAIN.getNumber() || System.nanoTime() - deadline > 0) {
                 throw new IOException("the leader did not send %s: %s".formatted(name, error.getErrorMsg()));
             }
+            whileCopying.run();
             Thread.sleep(POLL_INTERVAL);
         }
     }

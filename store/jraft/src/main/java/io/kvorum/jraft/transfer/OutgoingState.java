@@ -2,6 +2,7 @@ package io.kvorum.jraft.transfer;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import io.kvorum.files.Directories;
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.model.task.Threads;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.StateMachine;
@@ -49,6 +50,11 @@ public final class OutgoingState {
         Directories.delete(directory);
     }
 
+    /** Returns true while a copy is being sent or is kept for resumption. A newer snapshot would make that copy unusable. */
+    public synchronized boolean hasCopy() {
+        return newest != null && !newest.files.isCompletedExceptionally();
+    }
+
     /** Returns a copy, possibly unfinished, that includes the entry with this index. The caller releases it. */
     synchronized Copy acquire(long index) {
         Copy copy = newest;
@@ -91,7 +97,7 @@ public final class OutgoingState {
             try {
                 Path state = Files.createDirectories(StateFiles.state(path));
                 long needed = machine.stateBytes() + RESERVED_BYTES;
-                if (machine.stateBytes() > 0 && state.toFile().getUsableSpace() < needed) {
+                if (machine.stateBytes() > 0 && DiskSpace.freeBytes(state) < needed) {
                     throw new IOException("the copy needs %d MiB; free some disk space".formatted(needed >> 20));
                 }
                 LogPosition position = machine.saveSnapshot(state);

@@ -9,4 +9,10 @@ public interface RemoteFiles {
 
     /** Waits while the leader is still copying its state. */
     Chunk read(String name, long offset, int maxBytes) throws IOException, InterruptedException;
+
+    /** @param whileCopying runs whenever the leader reports that it is still copying its state */
+    default Chunk read(String name, long offset, int maxBytes, Runnable whileCopying)
+            throws IOException, InterruptedException {
+        return read(name, offset, maxBytes);
+    }
 }

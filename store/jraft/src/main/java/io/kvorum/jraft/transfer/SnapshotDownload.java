@@ -68,7 +68,8 @@ public final class SnapshotDownload extends SnapshotCopier {
     }
 
     private LocalSnapshotMetaTable listing() throws IOException, InterruptedException {
-        RemoteFiles.Chunk bytes = remote.read(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, Integer.MAX_VALUE);
+        RemoteFiles.Chunk bytes =
+                remote.read(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, Integer.MAX_VALUE, incoming::recordStep);
         var listing = new LocalSnapshotMetaTable(new RaftOptions());
         if (!listing.loadFromIoBufferAsRemote(ByteBuffer.wrap(bytes.bytes().toByteArray())) || !listing.hasMeta()) {
             throw new IOException("the list of the leader's files is malformed");

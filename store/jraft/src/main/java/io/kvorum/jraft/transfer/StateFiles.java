@@ -48,11 +48,16 @@ public final class StateFiles {
 
     /** Returns the file's length and checksum, as the receiver gets them. */
     static LocalFileMeta describe(Path file) throws IOException {
+        return describe(file, () -> {});
+    }
+
+    static LocalFileMeta describe(Path file, Runnable afterBlock) throws IOException {
         var checksum = new CRC32C();
         byte[] buffer = new byte[64 << 10];
         try (InputStream in = Files.newInputStream(file)) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 checksum.update(buffer, 0, read);
+                afterBlock.run();
             }
         }
         return LocalFileMeta.newBuilder()

@@ -46,4 +46,14 @@ class LogRetentionTest {
         freeBytes = 20 << 20;
         assertThat(retention.isMarkDue(20_000, 30 << 20)).isTrue();
     }
+
+    @Test
+    void logTruncationWaitsForAResumableTransferUpToTheByteLimit() {
+        followerAt(5, 120);
+        retention.postponeWhile(() -> true);
+
+        assertThat(retention.isMarkDue(20_000, 1)).isFalse();
+        assertThat(retention.isMarkDue(20_000, LogRetention.MAX_POSTPONED_BYTES))
+                .isTrue();
+    }
 }
