@@ -196,7 +196,6 @@ class JoinTest {
         EmbeddedStore first = first(one);
         first.members().add(two.id(), urls(two), false);
         // Leaves the state between the two steps of a promotion: a member record, and no place in the configuration.
-
         logs.getLast().remove(two.id(), TIMEOUT);
         first.close();
         stores.clear();

@@ -1,9 +1,9 @@
 package io.kvorum.membership;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.raft.Join;
 import io.kvorum.supervisor.AgentTokenDigest;
 import io.kvorum.supervisor.BootstrapFiles;
@@ -11,8 +11,6 @@ import io.kvorum.supervisor.ClusterSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,7 +71,7 @@ public final class ServerJoin {
     }
 
     /** The configured server, then those last known, each with the token to send. */
-    private static Map<URI, ServerToken> tokens(JoinSettings settings) {
+    static Map<URI, ServerToken> tokens(JoinSettings settings) {
         ServerToken token = token(settings);
         Map<URI, ServerToken> tokens = new LinkedHashMap<>();
         URI named = settings.server();
@@ -124,8 +122,7 @@ public final class ServerJoin {
             rejectOtherSettings(settings, cluster.token(), json(client.get("/v1-k3s/config", Map.of())));
             JsonNode info = json(client.get("/db/info", Map.of()));
             new BootstrapFiles(settings.directory()).write(client.get("/v1-k3s/server-bootstrap", Map.of()));
-            AtomicFile.write(
-                    settings.directory().resolve("token"), cluster.token().secureForm() + "\n", "rw-------");
+            ServerTokenFile.write(settings.directory(), cluster.token());
             return new ServerJoin(
                     cluster, Long.parseUnsignedLong(info.path("clusterID").asString(""), 16));
         }
@@ -147,11 +144,9 @@ public final class ServerJoin {
     }
 
     private static Optional<ServerToken> tokenOnDisk(JoinSettings settings) {
-        Path file = settings.directory().resolve("token");
         try {
-            String text = Files.exists(file) ? Files.readString(file) : "";
-            return text.isBlank() ? Optional.empty() : Optional.of(ServerToken.parse(text));
-        } catch (IOException e) {
+            return ServerTokenFile.read(settings.directory());
+        } catch (PkiException e) {
             throw new OperatorError("invalid token: " + e.getMessage(), e);
         }
     }

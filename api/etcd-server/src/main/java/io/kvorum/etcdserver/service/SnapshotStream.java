@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.kvorum.etcdserver.backend.EtcdBackend;
 import io.kvorum.etcdserver.rpc.ErrorTranslator;
 import io.kvorum.etcdserver.rpc.EtcdError;
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.model.task.Threads;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.SnapshotWriter;
@@ -92,7 +93,7 @@ public final class SnapshotStream {
 
     private Path write() throws IOException {
         try (PointInTimeContent state = store.freeze()) {
-            long space = Files.getFileStore(state.scratch()).getUsableSpace();
+            long space = DiskSpace.freeBytes(state.scratch());
             long needed = state.sizeBytes() + SPARE_BYTES;
             if (space < needed) {
                 throw Status.RESOURCE_EXHAUSTED
