@@ -107,4 +107,13 @@ class PostgresParametersTest {
                 .hasMessageContaining("sslpassword")
                 .hasMessageNotContaining("hunter2");
     }
+
+    @Test
+    void optionsOfTheDriverOfK3sAreNotSentAsSettings() throws SQLException {
+        String options = "?database=driver&sslsni=0&sslnegotiation=postgres&krbsrvname=postgres&require_auth=!gss"
+                + "&default_query_exec_mode=simple_protocol&statement_cache_capacity=0&description_cache_capacity=0"
+                + "&service=edge&passfile=/nonexistent";
+
+        assertThat(run(prepared(options), "SELECT current_database()")).isEqualTo("driver");
+    }
 }

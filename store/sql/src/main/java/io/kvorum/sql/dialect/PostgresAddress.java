@@ -50,7 +50,9 @@ record PostgresAddress(String hosts, String user, String password, String databa
                 account.length > 1
                         ? decoded(account[1])
                         : parameters.getOrDefault("password", isBare ? "postgres" : ""),
-                database.isEmpty() ? parameters.getOrDefault("dbname", DEFAULT_DATABASE) : database,
+                database.isEmpty()
+                        ? parameters.getOrDefault("dbname", parameters.getOrDefault("database", DEFAULT_DATABASE))
+                        : database,
                 parameters);
     }
 

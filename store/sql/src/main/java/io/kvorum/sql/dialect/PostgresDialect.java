@@ -94,7 +94,7 @@ public final class PostgresDialect implements Dialect {
 
     public PostgresDialect(Datastore.PostgreSql datastore) {
         address = PostgresAddress.of(datastore.endpoint());
-        properties = PostgresProperties.of(address, datastore.tls());
+        properties = PostgresProperties.of(address, datastore.tls(), System.getenv());
         database = address.database();
     }
 
