@@ -4,6 +4,7 @@ import io.kvorum.backend.BackendException;
 import io.kvorum.backend.ReadView;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.engine.request.IndexLimit;
 import io.kvorum.engine.request.Proposer;
 import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.engine.state.LayeredState;
@@ -32,12 +33,15 @@ public final class Maintenance {
     private final Proposer proposer;
     private final ReplicatedLog log;
     private final EngineConfig config;
+    private final IndexLimit indexLimit;
 
     Maintenance(CurrentReplica currentReplica, Proposer proposer, ReplicatedLog log, EngineConfig config) {
         this.currentReplica = currentReplica;
         this.proposer = proposer;
         this.log = log;
         this.config = config;
+        this.indexLimit = new IndexLimit(
+                config.indexBytes(), () -> currentReplica.get().mvcc().indexBytes());
     }
 
     /** @param revision the last revision to hash; {@link Revision#ZERO} means the newest */
@@ -126,6 +130,10 @@ public final class Maintenance {
 
     public MemberId self() {
         return log.self();
+    }
+
+    public IndexLimit indexLimit() {
+        return indexLimit;
     }
 
     public long quotaBytes() {

@@ -96,7 +96,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private Revisioned<OperationResult.OfTxn> run(Operation.Txn txn) {
-        return store.txn(txn, gate.pass().runs(txn).allowance());
+        AuthCheck authCheck = gate.pass().runs(txn).allowance();
+        return store.maintenance().indexLimit().admit(txn, () -> store.txn(txn, authCheck));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.stub.StreamObserver;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.lease.Leases;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.etcdserver.rpc.ErrorTranslator;
 import io.kvorum.etcdserver.rpc.EtcdError;
 import io.kvorum.etcdserver.rpc.ProtoConverter;
@@ -50,8 +51,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 throw EtcdError.LEASE_TOO_LONG.exception();
             }
             LeaseId id = request.getID() == 0 ? fresh() : new LeaseId(request.getID());
-            long granted = store.leases()
-                    .grant(id, request.getTTL(), gate.pass().isAuthenticated().allowance());
+            AuthCheck authCheck = gate.pass().isAuthenticated().allowance();
+            long granted = store.maintenance()
+                    .indexLimit()
+                    .admitLease(() -> store.leases().grant(id, request.getTTL(), authCheck));
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.now())
                     .setID(id.value())

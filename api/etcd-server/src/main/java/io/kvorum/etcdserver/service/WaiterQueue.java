@@ -3,6 +3,7 @@ package io.kvorum.etcdserver.service;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.etcdserver.rpc.RequestAuthorizer;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
@@ -50,8 +51,8 @@ final class WaiterQueue {
             return new LeaseId(given);
         }
         LeaseId lease = new LeaseId(random.nextLong(1, Long.MAX_VALUE));
-        store.leases()
-                .grant(lease, OWN_LEASE_SECONDS, gate.pass().isAuthenticated().allowance());
+        AuthCheck authCheck = gate.pass().isAuthenticated().allowance();
+        store.maintenance().indexLimit().admitLease(() -> store.leases().grant(lease, OWN_LEASE_SECONDS, authCheck));
         return lease;
     }
 
@@ -177,6 +178,7 @@ final class WaiterQueue {
     }
 
     private Revisioned<OperationResult.OfTxn> run(Operation.Txn txn) {
-        return store.txn(txn, gate.pass().runs(txn).allowance());
+        AuthCheck authCheck = gate.pass().runs(txn).allowance();
+        return store.maintenance().indexLimit().admit(txn, () -> store.txn(txn, authCheck));
     }
 }

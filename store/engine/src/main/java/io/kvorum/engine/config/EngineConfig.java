@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param maxViews the maximum number of concurrent disk reads
  * @param historyBytes the size of the event cache for watchers that lag slightly; others read from disk
  * @param autoCompaction the leader's automatic compaction policy
+ * @param indexBytes the heap of the key index above which the etcd API rejects puts and new leases
  */
 public record EngineConfig(
         Path dataDirectory,
@@ -26,7 +27,8 @@ public record EngineConfig(
         long maxWaitingBytes,
         int maxViews,
         long historyBytes,
-        AutoCompaction autoCompaction) {
+        AutoCompaction autoCompaction,
+        long indexBytes) {
     private static final long MIB = 1 << 20;
 
     public EngineConfig {
@@ -47,7 +49,8 @@ public record EngineConfig(
                 64 * MIB,
                 64,
                 8 * MIB,
-                AutoCompaction.NONE);
+                AutoCompaction.NONE,
+                Runtime.getRuntime().maxMemory() / 4);
     }
 
     public EngineConfig withQuotaBytes(long bytes) {
@@ -60,7 +63,8 @@ public record EngineConfig(
                 maxWaitingBytes,
                 maxViews,
                 historyBytes,
-                autoCompaction);
+                autoCompaction,
+                indexBytes);
     }
 
     public EngineConfig withRequestDeadline(Duration deadline) {
@@ -73,7 +77,8 @@ public record EngineConfig(
                 maxWaitingBytes,
                 maxViews,
                 historyBytes,
-                autoCompaction);
+                autoCompaction,
+                indexBytes);
     }
 
     public EngineConfig withHistoryBytes(long bytes) {
@@ -86,7 +91,8 @@ public record EngineConfig(
                 maxWaitingBytes,
                 maxViews,
                 bytes,
-                autoCompaction);
+                autoCompaction,
+                indexBytes);
     }
 
     public EngineConfig withAutoCompaction(AutoCompaction compaction) {
@@ -99,6 +105,21 @@ public record EngineConfig(
                 maxWaitingBytes,
                 maxViews,
                 historyBytes,
-                compaction);
+                compaction,
+                indexBytes);
+    }
+
+    public EngineConfig withIndexBytes(long bytes) {
+        return new EngineConfig(
+                dataDirectory,
+                quotaBytes,
+                maxRequestBytes,
+                requestDeadline,
+                maxWaitingRequests,
+                maxWaitingBytes,
+                maxViews,
+                historyBytes,
+                autoCompaction,
+                bytes);
     }
 }

@@ -64,6 +64,10 @@ final class KeyHistory {
         length = changes + 1;
     }
 
+    int changes() {
+        return length;
+    }
+
     boolean isEmpty() {
         return length == 0;
     }

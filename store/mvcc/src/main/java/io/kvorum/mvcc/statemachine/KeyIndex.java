@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyIndex {
     private final ConcurrentNavigableMap<Key, KeyHistory> inOrder = new ConcurrentSkipListMap<>();
     private final ConcurrentMap<Key, KeyHistory> byName;
+    private final AtomicLong heapBytes = new AtomicLong();
 
     KeyIndex() {
         this(new ConcurrentHashMap<>());
@@ -39,9 +41,19 @@ final class KeyIndex {
         Key[] ascending = gathered.keySet().toArray(new Key[0]);
         Arrays.sort(ascending);
         for (Key key : ascending) {
-            index.inOrder.put(key, index.history(key));
+            KeyHistory history = index.history(key);
+            index.inOrder.put(key, history);
+            index.heapBytes.addAndGet(cost(key, history));
         }
         return index;
+    }
+
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private static long cost(Key key, KeyHistory history) {
+        return history.isEmpty() ? 0 : IndexCosts.of(key) + history.changes() * IndexCosts.CHANGE_BYTES;
     }
 
     KeyHistory history(Key key) {
@@ -53,6 +65,7 @@ final class KeyIndex {
         KeyHistory known = byName.get(key);
         if (known != null) {
             known.put(at.main(), at.sub());
+            heapBytes.addAndGet(IndexCosts.CHANGE_BYTES);
             return known;
         }
         KeyHistory first = new KeyHistory();
@@ -68,10 +81,12 @@ final class KeyIndex {
             throw new IllegalStateException("cannot delete a key that does not exist: " + key);
         }
         known.delete(at.main(), at.sub());
+        heapBytes.addAndGet(IndexCosts.CHANGE_BYTES);
     }
 
     /** Replaces the key's history. An empty history removes the key. */
     void write(Key key, KeyHistory history) {
+        heapBytes.addAndGet(cost(key, history) - cost(key, history(key)));
         if (history.isEmpty()) {
             inOrder.remove(key);
             byName.remove(key);

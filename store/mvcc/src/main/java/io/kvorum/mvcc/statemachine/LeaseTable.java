@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The leases and their attached keys. The state machine's thread writes it; any thread may read it. */
@@ -18,9 +19,16 @@ final class LeaseTable {
     private final Map<Long, Lease> leases = new ConcurrentSkipListMap<>();
     private final Map<LeaseId, ConcurrentSkipListSet<Key>> keysOf = new ConcurrentHashMap<>();
     private final Map<Key, LeaseId> leaseOf = new ConcurrentHashMap<>();
+    private final AtomicLong heapBytes = new AtomicLong();
+
+    long heapBytes() {
+        return heapBytes.get();
+    }
 
     void restore(Lease lease) {
-        leases.put(lease.id().value(), lease);
+        if (leases.put(lease.id().value(), lease) == null) {
+            heapBytes.addAndGet(IndexCosts.LEASE_BYTES);
+        }
     }
 
     boolean has(LeaseId id) {
@@ -46,12 +54,14 @@ final class LeaseTable {
     }
 
     void write(Lease lease, Changes changes) {
-        leases.put(lease.id().value(), lease);
+        restore(lease);
         changes.put(Table.LEASES, Lease.keyOf(lease.id()), lease.encode());
     }
 
     void remove(LeaseId id, Changes changes) {
-        leases.remove(id.value());
+        if (leases.remove(id.value()) != null) {
+            heapBytes.addAndGet(-IndexCosts.LEASE_BYTES);
+        }
         keysOf.remove(id);
         Bytes key = Lease.keyOf(id);
         changes.delete(Table.LEASES, key);
@@ -60,6 +70,9 @@ final class LeaseTable {
     /** Attaches the key to only this lease. {@link LeaseId#NONE} detaches it. */
     void attach(Key key, LeaseId lease) {
         LeaseId before = lease.equals(LeaseId.NONE) ? leaseOf.remove(key) : leaseOf.put(key, lease);
+        if (before != null) {
+            heapBytes.addAndGet(-IndexCosts.of(key));
+        }
         if (before != null && !before.equals(lease)) {
             ConcurrentSkipListSet<Key> keys = keysOf.get(before);
             if (keys != null) {
@@ -67,6 +80,7 @@ final class LeaseTable {
             }
         }
         if (!lease.equals(LeaseId.NONE)) {
+            heapBytes.addAndGet(IndexCosts.of(key));
             keysOf.computeIfAbsent(lease, id -> new ConcurrentSkipListSet<>()).add(key);
         }
     }

@@ -316,4 +316,9 @@ public final class Mvcc {
     private static long number(@Nullable Bytes bytes) {
         return bytes == null ? 0 : bytes.asReadOnlyBuffer().getLong();
     }
+
+    /** The estimated heap of the key index and the leases. Any thread may call this method. */
+    public long indexBytes() {
+        return index.heapBytes() + leases.heapBytes();
+    }
 }
