@@ -21,7 +21,7 @@ public interface Store extends AutoCloseable {
     /**
      * Reads the first keys of a range at a revision, from this replica if it has reached that revision. {@link KeyScan} reads a whole
      * range this way. The default implementation suits a store that can only limit the number of keys and that rejects a response that
-     * is too large.
+     * is too large. A page that times out is also retried with fewer keys.
      */
     default KeyPage page(KeyRange range, Revision at, KeyPage.Limit limit) {
         Consistency consistency = Consistency.SERIALIZABLE;
@@ -31,7 +31,7 @@ public interface Store extends AutoCloseable {
                 OperationResult.OfRange answer = range(new Operation.Range(range, at, items), consistency)
                         .answer();
                 return new KeyPage(answer.items(), answer.more());
-            } catch (StoreException.ResponseTooLarge e) {
+            } catch (StoreException.ResponseTooLarge | StoreException.TimedOut e) {
                 if (items == 1) {
                     throw e;
                 }

@@ -91,4 +91,19 @@ class KeyScanTest implements StoreCalls {
     void scanWorksOnALaggingReplica() {
         assertThat(read(new Replica(store, true))).isEqualTo(KEYS);
     }
+
+    @Test
+    void scanUsesSmallerPagesOnASlowLink() {
+        Store slow = new ForwardingStore(store) {
+            @Override
+            public Revisioned<OperationResult.OfRange> range(Operation.Range range, Consistency consistency) {
+                if (range.limit() > 4) {
+                    throw new StoreException.TimedOut("a read", TIMEOUT);
+                }
+                return super.range(range, consistency);
+            }
+        };
+
+        assertThat(read(slow)).isEqualTo(KEYS);
+    }
 }
