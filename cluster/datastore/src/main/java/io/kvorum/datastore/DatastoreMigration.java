@@ -66,7 +66,7 @@ public final class DatastoreMigration {
         changeOver.done();
     }
 
-    private void move(SelectedDatastore source) {
+    void move(SelectedDatastore source) {
         // Check now, because the migration cannot be undone.
         PortProbe.requireFree(config.peer());
         LOG.atInfo().addKeyValue("from", source.name()).log("migrating the cluster to embedded etcd");
@@ -77,8 +77,7 @@ public final class DatastoreMigration {
             Optional<Fence> soleUse =
                     source.isShared() ? Optional.of(mark.awaitSoleUse(ELECTION_TIMEOUT)) : Optional.empty();
             Path restoring = directories.begin();
-            StoreCopy.Copied copied =
-                    StoreCopy.into(restoring.resolve("member/state"), store, store instanceof SqlStore);
+            StoreCopy.Copied copied = copy(store, restoring);
             if (copied.keys() == 0) {
                 directories.discard();
                 new DatastoreMarkerFile(config.serverDirectory()).rejectEmpty(source);
@@ -90,7 +89,12 @@ public final class DatastoreMigration {
             if (file != null) {
                 replace(file, restoring);
             }
-            soleUse.ifPresent(mark::write);
+            if (soleUse.isPresent() && copied.revision().next().isBefore(mark.write(soleUse.get()))) {
+                // A server that seemed to be down may have acknowledged writes during the copy.
+                restoring = directories.begin();
+                copied = copy(store, restoring);
+                ClusterReset.makeMember(config, restoring);
+            }
             directories.complete();
             directories.finish(clock.instant());
             new DatastoreMarkerFile(config.serverDirectory()).delete();
@@ -106,6 +110,10 @@ public final class DatastoreMigration {
                             .formatted(source.name(), e.getMessage()),
                     e);
         }
+    }
+
+    private static StoreCopy.Copied copy(Store store, Path restoring) {
+        return StoreCopy.into(restoring.resolve("member/state"), store, store instanceof SqlStore);
     }
 
     /** Marks the SQLite file to be renamed once the new etcd is in place. */

@@ -5,6 +5,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
@@ -43,10 +44,7 @@ public final class MigrationGuard {
      * @throws OperatorError if this server does not become the leader in time, or if another server has migrated the datastore
      */
     public Fence awaitSoleUse(Duration timeout) {
-        Optional<String> mark = read();
-        if (mark.isPresent() && !mark.equals(ownMark())) {
-            throw migrated(mark.get());
-        }
+        rejectForeignMark();
         var elected = new CompletableFuture<Fence>();
         store.onLeadership(fence -> {
             if (fence != null) {
@@ -54,7 +52,9 @@ public final class MigrationGuard {
             }
         });
         try {
-            return elected.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            Fence fence = elected.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            rejectForeignMark(); // the previous leader may have been migrating
+            return fence;
         } catch (TimeoutException | ExecutionException e) {
             throw new OperatorError(
                     "cannot migrate to embedded etcd: another server is using the datastore. Stop all other servers, or remove"
@@ -66,23 +66,41 @@ public final class MigrationGuard {
         }
     }
 
+    private void rejectForeignMark() {
+        Optional<String> mark = read();
+        if (mark.isPresent() && !mark.equals(ownMark())) {
+            throw migrated(mark.get());
+        }
+    }
+
     /**
      * Writes the migration marker to a local file and then to the datastore. The file comes first, because it lets this server repeat an
      * interrupted migration.
+     *
+     * @return the revision of the marker, after which no other server can write
      */
-    public void write(Fence fence) {
+    public Revision write(Fence fence) {
         String mark = ownMark().orElseGet(() -> config.nodeName() + " " + UUID.randomUUID());
         AtomicFile.write(file(), mark, "rw-------");
         var put = new Operation.Put(KEY, Bytes.utf8(mark));
-        store.txn(new Operation.Txn(List.of(), List.of(put), List.of()), fence);
+        return store.txn(new Operation.Txn(List.of(), List.of(put), List.of()), fence)
+                .revision();
     }
 
-    /** @throws OperatorError if the cluster was migrated from this datastore */
+    /**
+     * Checks for the marker now, and makes the store check in every later write. A server that was cut off from the datastore during a
+     * migration then stops when it reconnects.
+     *
+     * @throws OperatorError if the cluster was migrated from this datastore
+     */
     public void rejectIfMigrated() {
         Optional<String> mark = read();
         if (mark.isPresent()) {
             throw migrated(mark.get());
         }
+        store.stopIfPresent(
+                KEY,
+                "another server has migrated this datastore's cluster to embedded etcd. Join that server with --server");
     }
 
     private static OperatorError migrated(String mark) {

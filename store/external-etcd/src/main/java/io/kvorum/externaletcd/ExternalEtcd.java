@@ -49,6 +49,7 @@ public final class ExternalEtcd implements Store {
     private final EtcdClient calls;
     private final Election election;
     private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable StopKey stopKey;
 
     private ExternalEtcd(ExternalEtcdConfig config, InstantSource clock) {
         String addresses = config.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
@@ -114,16 +115,35 @@ public final class ExternalEtcd implements Store {
     @Override
     public Revisioned<OperationResult.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
         TxnRequest plain = EtcdRequests.txn(txn);
+        TxnRequest fenced = fence == null ? plain : Election.guarded(plain, fence);
+        StopKey stop = stopKey;
         TxnResponse answer = calls.ask(new Request<>(
                 KVGrpc.getTxnMethod(),
-                fence == null ? plain : Election.guarded(plain, fence),
+                stop == null ? fenced : stop.guard(fenced),
                 Request.Kind.WRITE,
                 Revision.ZERO,
                 calls.limit()));
         contact.heard(answer.getHeader());
         Revision revision = new Revision(answer.getHeader().getRevision());
+        if (stop != null) {
+            if (!answer.getSucceeded()) {
+                contact.stop(stop.reason());
+                throw new StoreException.Stopped(stop.reason());
+            }
+            answer = answer.getResponses(0).getResponseTxn();
+        }
         return new Revisioned<>(
                 revision, EtcdResponses.txn(fence == null ? answer : Election.unguarded(answer, fence)));
+    }
+
+    @Override
+    public void stopIfPresent(Key key, String reason) {
+        stopKey = new StopKey(key, reason);
+    }
+
+    @Override
+    public void rejectIfStopped() {
+        contact.rejectIfStopped();
     }
 
     @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.model.Key;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
@@ -15,7 +17,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -217,5 +221,26 @@ class OutageTest {
         assertThat(next(heard)).isEqualTo("follows");
         etcd.start();
         assertThat(next(heard)).isEqualTo("leads");
+    }
+
+    @Test
+    void stopKeyOfAnotherServerRejectsWritesAndStopsTheStore() throws Exception {
+        DebianEtcd etcd = alone();
+        Store one = open(etcd.endpoint(), "one");
+        one.stopIfPresent(Key.of("stop"), "migrated");
+        var elected = new CompletableFuture<Fence>();
+        one.onLeadership(fence -> Optional.ofNullable(fence).ifPresent(elected::complete));
+        StoreCalls first = () -> one;
+        first.put("a", "1", elected.get(SOON.toSeconds(), TimeUnit.SECONDS));
+        assertThat(one.txn(StoreCalls.txn()).answer()).isEqualTo(new OperationResult.OfTxn(true, List.of()));
+        Store two = open(etcd.endpoint(), "two");
+        StoreCalls second = () -> two;
+
+        second.put("stop", "");
+
+        assertThatThrownBy(() -> first.put("a", "2")).isInstanceOf(StoreException.Stopped.class);
+        assertThatThrownBy(one::rejectIfStopped).hasMessageContaining("migrated");
+        assertThat(second.get("a")).contains("1");
+        second.put("a", "3");
     }
 }

@@ -73,6 +73,10 @@ final class BatchTransaction {
         return pending.inserted();
     }
 
+    boolean exists(Key key) throws SQLException {
+        return pending.exists(key);
+    }
+
     MetadataTables facts() {
         return facts;
     }

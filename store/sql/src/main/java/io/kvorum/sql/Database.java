@@ -141,8 +141,12 @@ final class Database implements AutoCloseable {
 
     /** Makes all further requests fail, because the store is closed. */
     void stop() {
+        stop("it is closed");
+    }
+
+    void stop(String reason) {
         if (stopReason == null) {
-            stopReason = "it is closed";
+            stopReason = reason;
         }
     }
 

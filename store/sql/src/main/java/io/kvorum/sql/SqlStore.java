@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
@@ -171,6 +172,11 @@ public final class SqlStore implements Store {
     @Override
     public void rejectIfStopped() {
         database.rejectIfStopped();
+    }
+
+    @Override
+    public void stopIfPresent(Key key, String reason) {
+        writer.stopIfPresent(key, reason);
     }
 
     /** The newest change that a client can have seen through this server; empty before the first. */

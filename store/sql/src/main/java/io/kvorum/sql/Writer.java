@@ -64,6 +64,10 @@ final class Writer implements AutoCloseable {
     /** True from a reconnect until the next commit. A new connection may lead to a restored database or to a replica that lagged. */
     private boolean hasReconnected;
 
+    private volatile @Nullable StopKey stopKey;
+
+    private record StopKey(Key key, String reason) {}
+
     /** @param table has a connection without auto-commit; the writer closes it */
     Writer(KineTable table, Database database, ChangeFeed feed, InstantSource clock, SqlSettings settings) {
         this.table = table;
@@ -82,6 +86,11 @@ final class Writer implements AutoCloseable {
     void start() {
         commits.start();
         task.start();
+    }
+
+    /** See {@link SqlStore#stopIfPresent}. Election steps are writes, so an idle server stops too. */
+    void stopIfPresent(Key key, String reason) {
+        stopKey = new StopKey(key, reason);
     }
 
     /** Runs the write and blocks until it is durable. */
@@ -228,8 +237,15 @@ final class Writer implements AutoCloseable {
         boolean mustLook = isUnsure || dialect.isShared();
         BatchTransaction turn = new BatchTransaction(
                 now, quota, clock.millis(), mustLook ? now.newest() : newest, mustLook ? now.compacted() : compacted);
+        StopKey stop = stopKey;
         if (dialect.isRemote()) {
-            turn.readAhead(keys(group));
+            turn.readAhead(keys(group, stop));
+        }
+        if (stop != null && turn.exists(stop.key())) {
+            database.stop(stop.reason());
+            rollBack(false);
+            tellAll(group, new StoreException.Stopped(stop.reason()));
+            return;
         }
         if (dialect.isShared() && (hasReconnected || turn.newest() < feed.newest())) {
             skipLostRevisions(turn);
@@ -262,8 +278,11 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    private static Set<Key> keys(List<PendingWrite<?>> group) {
+    private static Set<Key> keys(List<PendingWrite<?>> group, @Nullable StopKey stop) {
         Set<Key> keys = new LinkedHashSet<>();
+        if (stop != null) {
+            keys.add(stop.key());
+        }
         for (PendingWrite<?> waiting : group) {
             if (!waiting.isGivenUp()) {
                 keys.addAll(waiting.keys());

@@ -3,12 +3,15 @@ package io.kvorum.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
+import io.kvorum.mvcc.OperationResult;
 import io.kvorum.sql.dialect.Dialect;
 import io.kvorum.sql.dialect.MySqlDialect;
 import io.kvorum.sql.dialect.PostgresDialect;
 import io.kvorum.sql.dialect.SqliteDialect;
 import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -337,5 +341,25 @@ abstract class SharedDatabase extends OnDatabaseServer {
             }
         }
         return attempts;
+    }
+
+    @Test
+    void stopKeyOfAnotherServerRejectsWritesAndStopsTheStore() throws Exception {
+        Store one = open();
+        one.stopIfPresent(Key.of("stop"), "migrated");
+        var elected = new CompletableFuture<Fence>();
+        one.onLeadership(fence -> Optional.ofNullable(fence).ifPresent(elected::complete));
+        StoreCalls first = () -> one;
+        first.put("a", "1", elected.get(SOON.toSeconds(), TimeUnit.SECONDS));
+        assertThat(one.txn(StoreCalls.txn()).answer()).isEqualTo(new OperationResult.OfTxn(true, List.of()));
+        Store two = open();
+        StoreCalls second = () -> two;
+
+        second.put("stop", "");
+
+        assertThatThrownBy(() -> first.put("a", "2")).isInstanceOf(StoreException.Stopped.class);
+        assertThatThrownBy(one::rejectIfStopped).hasMessageContaining("migrated");
+        assertThat(second.get("a")).contains("1");
+        second.put("a", "3");
     }
 }

@@ -49,6 +49,11 @@ public final class PendingRows {
         table.rejectUnwritable(key);
     }
 
+    public boolean exists(Key key) throws SQLException {
+        Row row = last(key);
+        return row != null && !row.isDeletion();
+    }
+
     void add(Row row) {
         pending.add(row);
         last.put(row.key(), row);
