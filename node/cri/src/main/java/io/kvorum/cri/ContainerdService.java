@@ -60,9 +60,18 @@ final class ContainerdService {
     }
 
     static UnknownFieldSet message(UnknownFieldSet from, int field) {
+        return messages(from, field).getFirst();
+    }
+
+    static List<UnknownFieldSet> messages(UnknownFieldSet from, int field) {
+        return from.getField(field).getLengthDelimitedList().stream()
+                .map(ContainerdService::parse)
+                .toList();
+    }
+
+    private static UnknownFieldSet parse(ByteString bytes) {
         try {
-            return UnknownFieldSet.parseFrom(
-                    from.getField(field).getLengthDelimitedList().getFirst());
+            return UnknownFieldSet.parseFrom(bytes);
         } catch (InvalidProtocolBufferException malformed) {
             throw new IllegalStateException("containerd returned an invalid response", malformed);
         }

@@ -5,6 +5,8 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Client of containerd's image service ({@code containerd.services.images.v1.Images}), because CRI does not report the manifest of an
@@ -36,14 +38,33 @@ public final class ImageRecords {
         try {
             UnknownFieldSet answer =
                     images.call("Get", UnknownFieldSet.newBuilder().addField(NAME, ContainerdService.field(name)));
-            UnknownFieldSet target = ContainerdService.message(ContainerdService.message(answer, IMAGE), TARGET);
-            return Optional.of(
-                    new Target(ContainerdService.text(target, MEDIA_TYPE), ContainerdService.text(target, DIGEST)));
+            return Optional.of(targetOf(ContainerdService.message(answer, IMAGE)));
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();
             }
             throw new CriException("Images.Get", failure);
         }
+    }
+
+    /**
+     * Returns the targets of all image names.
+     *
+     * @throws CriException if containerd does not respond
+     */
+    public SortedMap<String, Target> all() {
+        try {
+            SortedMap<String, Target> all = new TreeMap<>();
+            ContainerdService.messages(images.call("List", UnknownFieldSet.newBuilder()), IMAGE)
+                    .forEach(image -> all.put(ContainerdService.text(image, NAME), targetOf(image)));
+            return all;
+        } catch (StatusRuntimeException failure) {
+            throw new CriException("Images.List", failure);
+        }
+    }
+
+    private static Target targetOf(UnknownFieldSet image) {
+        UnknownFieldSet target = ContainerdService.message(image, TARGET);
+        return new Target(ContainerdService.text(target, MEDIA_TYPE), ContainerdService.text(target, DIGEST));
     }
 }

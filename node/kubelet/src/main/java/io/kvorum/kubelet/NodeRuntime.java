@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -55,7 +56,14 @@ public final class NodeRuntime implements AutoCloseable {
     /** Long enough for a large image on a slow SD card. */
     private static final Duration SYNC_DEADLINE = Duration.ofMinutes(5);
 
+    /** Limits a registry that sends just enough data to keep a pull alive. */
+    private static final Duration PROGRESSING_PULL_DEADLINE = Duration.ofHours(6);
+
     private final Plan plan;
+    private final boolean detectsStalledPulls;
+    /** Set for each new containerd process. */
+    private final AtomicBoolean needsRepair = new AtomicBoolean();
+
     private final CgroupDriver cgroupDriver;
     private final Containerd containerd;
     private final RuntimeCallMeters callMeters = new RuntimeCallMeters();
@@ -104,14 +112,15 @@ public final class NodeRuntime implements AutoCloseable {
                 plan.registries());
         this.plan = plan;
         this.cgroupDriver = host.cgroupDriver();
-        this.containerd = new Containerd(settings, plan.programs());
+        this.containerd = new Containerd(settings, plan.programs(), this::onResponding);
+        this.detectsStalledPulls = settings.programs().version().detectsStalledPulls();
         this.cri = new CriClient(plan.paths().containerdSocket(), callMeters);
         this.archives = new ImageArchives(settings, plan.imagesOnDemand());
         Path root = plan.paths().containerdRoot();
         Command sync = Command.of(SYNC_DEADLINE, "sync", "-f", root.toString());
-        this.imageSync = new ImageSync(root.resolve("images-on-disk"), this::imageIds, sync::runOrThrow);
-        this.imageRepair = new ImageRepair(settings, cri);
-        this.syncTask = imageTask("image-sync").after(IMAGE_CHECK_INTERVAL).build(imageSync::step);
+        this.imageSync = new ImageSync(root.resolve(ImageSync.FILE), this::imageIds, sync::runOrThrow);
+        this.imageRepair = new ImageRepair(settings, cri, archives);
+        this.syncTask = imageTask("image-sync").after(IMAGE_CHECK_INTERVAL).build(this::syncImages);
     }
 
     /** An interrupt would make an import look like a damaged archive. */
@@ -119,7 +128,7 @@ public final class NodeRuntime implements AutoCloseable {
         return BackgroundTask.named(name)
                 .every(IMAGE_CHECK_INTERVAL)
                 .deadline(Duration.ofHours(2))
-                .expecting(CriException.class, CommandFailed.class, UncheckedIOException.class)
+                .expecting(CriException.class, CommandFailed.class, IOException.class, UncheckedIOException.class)
                 .backoff(IMAGE_CHECK_INTERVAL, IMAGE_CHECK_INTERVAL)
                 .uninterruptible();
     }
@@ -166,7 +175,7 @@ public final class NodeRuntime implements AutoCloseable {
     private void startContainerd() {
         try {
             if (!containerd.hasData()) {
-                imageSync.begin();
+                ImageSync.begin(plan.paths().containerdRoot().resolve(ImageSync.FILE));
             }
             prepareSystemd();
             containerd.start();
@@ -182,12 +191,26 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
+    private void onResponding() {
+        needsRepair.set(true);
+        importTask.wake();
+    }
+
+    private void syncImages() throws IOException {
+        imageRepair.saveNames();
+        imageSync.step();
+    }
+
     /** Pods wait only for the first attempt, because they must also run on a node whose disk is too full for an import. */
     private void importImages() {
         boolean isFirst = imported.getCount() > 0;
+        boolean isNewProcess = needsRepair.getAndSet(false);
+        if (!isNewProcess && (isFirst || !containerd.isUp())) {
+            return;
+        }
         try {
-            if (isFirst && containerd.isFirstSinceBoot()) {
-                repairImages();
+            if (isNewProcess) {
+                repair(isFirst);
             }
             try {
                 if (!areArchivesProvided) {
@@ -215,18 +238,28 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    private void repairImages() {
+    private void repair(boolean isBeforePods) {
+        attempt(imageRepair::forgetMissingBlobs);
+        if (isBeforePods && containerd.isFirstSinceBoot()) {
+            attempt(imageRepair::removeInterruptedPulls);
+            attempt(() -> imageRepair.remove(imageSync.unsure()));
+            attempt(containerd::markBootHandled);
+        }
+        if (isBeforePods && plan.network() == PodNetwork.BUILT_IN) {
+            attempt(() -> containerd.reserveAddresses(cri));
+        }
+        attempt(imageRepair::restoreRetained);
+    }
+
+    private interface RepairStep {
+        void run() throws IOException;
+    }
+
+    private static void attempt(RepairStep step) {
         try {
-            imageRepair.removeInterruptedPulls();
-            Set<String> unsure = imageSync.unsure();
-            if (!unsure.isEmpty()) {
-                imageRepair.remove(unsure);
-                archives.importAgain();
-            }
-        } catch (CriException | CommandFailed | UncheckedIOException failure) {
-            LOG.atWarn()
-                    .addKeyValue("why", failure.getMessage())
-                    .log("failed to verify the images pulled just before the host stopped");
+            step.run();
+        } catch (CriException | CommandFailed | IOException | UncheckedIOException failure) {
+            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to check or repair containerd's state");
         }
     }
 
@@ -235,9 +268,9 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Waits until containerd responds.
+     * Waits until containerd has been started. It may still be recovering its containers.
      *
-     * @throws ContainerdUnavailable if it does not
+     * @throws ContainerdUnavailable if it cannot be started
      */
     void awaitUp() throws InterruptedException {
         up.await();
@@ -252,10 +285,10 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Starts the embedded registry mirror; empty if {@code registries.yaml} lists no mirrors. Waits until containerd responds.
+     * Starts the embedded registry mirror; empty if {@code registries.yaml} lists no mirrors. Waits until containerd has been started.
      *
      * @param nodes the cluster's nodes, from the cache
-     * @throws ContainerdUnavailable if containerd does not respond
+     * @throws ContainerdUnavailable if containerd cannot be started
      */
     public Optional<ImageMirror> shareImages(ImageMirror.NodeIdentity self, Supplier<List<Node>> nodes)
             throws InterruptedException {
@@ -276,6 +309,11 @@ public final class NodeRuntime implements AutoCloseable {
                 return archives.bringBack(image);
             }
         };
+    }
+
+    /** @param fixed the deadline for a containerd that does not cancel stalled pulls itself */
+    Duration pullDeadline(Duration fixed) {
+        return detectsStalledPulls ? PROGRESSING_PULL_DEADLINE : fixed;
     }
 
     CgroupDriver cgroupDriver() {

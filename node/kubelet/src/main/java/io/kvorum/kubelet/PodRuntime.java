@@ -216,7 +216,11 @@ final class PodRuntime implements AutoCloseable {
         var access = new ImagePulls.Access(
                 objects, runtime.registries()::credentialsFor, config.paths().imagePullRecords());
         return new ImagePulls(
-                runtime.cri(), runtime.spareImages(), access, config.images().pullDeadline(), context.clock());
+                runtime.cri(),
+                runtime.spareImages(),
+                access,
+                runtime.pullDeadline(config.images().pullDeadline()),
+                context.clock());
     }
 
     private PodVolumes podVolumes(ApiObjects objects, ImagePulls pulls) {

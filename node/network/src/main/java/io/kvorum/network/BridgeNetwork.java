@@ -3,6 +3,7 @@ package io.kvorum.network;
 import io.kvorum.files.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -37,7 +38,8 @@ public final class BridgeNetwork {
         String wanted = configuration(podCidr, mtuBytes, Files.isExecutable(plugins.resolve("bandwidth")));
         try {
             Files.createDirectories(cniDirectory);
-            if (!Files.exists(file) || !Files.readString(file).equals(wanted)) {
+            if (!Files.exists(file)
+                    || !Files.readString(file, StandardCharsets.ISO_8859_1).equals(wanted)) {
                 AtomicFile.write(file, wanted, "rw-r--r--");
             }
         } catch (IOException failure) {

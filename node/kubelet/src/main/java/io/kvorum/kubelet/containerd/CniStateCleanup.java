@@ -1,6 +1,8 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.files.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +15,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /**
  * Cleans up the per-pod CNI state under {@code /var/lib/cni}. The CNI library and plugins do not sync these files, so a power failure
- * leaves some of them empty. Used only by the thread that starts containerd, before containerd starts.
+ * leaves some of them empty. Thread-safe.
  */
 final class CniStateCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(CniStateCleanup.class);
@@ -41,6 +43,20 @@ final class CniStateCleanup {
     /** Frees the addresses of this node's pods. Call only when no pod is running, as after a reboot. */
     void freeAddresses() {
         remove("networks/cbr0", file -> file.getFileName().toString().matches(ADDRESS));
+    }
+
+    /** Restores the reservation of a sandbox's address. Without it, the host-local plugin gives the address to a second pod. */
+    void reserve(String address, String sandboxId) throws IOException {
+        if (!address.matches(ADDRESS)) {
+            return;
+        }
+        Path file = directory.resolve("networks/cbr0").resolve(address);
+        String owner = sandboxId + "\r\neth0";
+        if (Files.notExists(file)
+                || !Files.readString(file, StandardCharsets.ISO_8859_1).equals(owner)) {
+            AtomicFile.write(file, owner, "rw-------");
+            LOG.atWarn().addKeyValue("file", file).log("restored the reservation of a pod's address");
+        }
     }
 
     private void remove(String part, Predicate<Path> which) {

@@ -2,19 +2,21 @@ package io.kvorum.kubelet.containerd;
 
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
+import io.kvorum.cri.runtime.PodSandbox;
+import io.kvorum.files.AtomicFile;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.CommandFailed;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class Containerd implements AutoCloseable {
     private static final String OWN_VARIABLE = "CONTAINERD_";
     private static final Logger LOG = LoggerFactory.getLogger(Containerd.class);
-    private static final Duration START_DEADLINE = Duration.ofSeconds(60);
+    private static final Duration START_WAIT = Duration.ofSeconds(10);
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
     private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
     private static final Duration LOG_CHECK_INTERVAL = Duration.ofSeconds(10);
@@ -39,6 +41,11 @@ public final class Containerd implements AutoCloseable {
     private final ContainerdSettings settings;
     private final NodePrograms programs;
     private final Path pidFile;
+    /** Exists from the first start after a boot until {@link #markBootHandled}, also across restarts. */
+    private final Path bootMarker;
+
+    private final ContainerdData data;
+    private final Runnable onResponding;
     private final BackgroundTask supervisor = BackgroundTask.named("containerd-supervisor")
             .every(Duration.ofSeconds(1))
             .expecting(ContainerdUnavailable.class)
@@ -53,29 +60,36 @@ public final class Containerd implements AutoCloseable {
             .uninterruptible()
             .build(this::rotateLog);
     private volatile Optional<ProcessHandle> process = Optional.empty();
-    private volatile boolean isFirstSinceBoot;
+    /** False from each launch until containerd responds. */
+    private volatile boolean hasResponded;
+
     private boolean isRestarting;
 
-    public Containerd(ContainerdSettings settings, NodePrograms programs) {
+    /** @param onResponding called once for each containerd process, when it first responds */
+    public Containerd(ContainerdSettings settings, NodePrograms programs, Runnable onResponding) {
+        this.onResponding = onResponding;
+        this.data = new ContainerdData(settings.paths(), settings.defaults().snapshotter());
+        this.bootMarker = settings.paths().containerdRun().resolve("first-since-boot");
         this.settings = settings;
         this.programs = programs;
         this.pidFile = settings.paths().containerdRun().resolve("containerd.pid");
     }
 
     /**
-     * Starts or adopts containerd, and returns when it responds.
+     * Starts or adopts containerd. Returns when it responds, or after ten seconds: its recovery takes longer with each container, so the
+     * supervisor continues to wait as long as the process lives.
      *
-     * @throws ContainerdUnavailable if containerd does not respond within a minute
+     * @throws ContainerdUnavailable if containerd cannot be started, or exits in that time
      */
     public void start() {
-        // /run is empty after a reboot.
-        isFirstSinceBoot = Files.notExists(settings.paths().containerdRun());
+        prepareRunDirectory();
         cleanUpNetworkRecords();
         boolean unchanged = writeConfiguration();
         Optional<ProcessHandle> previous = findPrevious();
         if (previous.filter(this::isSelectedProgram).isPresent() && unchanged && answers()) {
             process = previous;
             LOG.atInfo().addKeyValue("pid", previous.get().pid()).log("adopted the running containerd");
+            markResponding();
         } else {
             previous.ifPresent(Containerd::terminate);
             launch();
@@ -99,17 +113,50 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
+    private void prepareRunDirectory() {
+        Path run = settings.paths().containerdRun();
+        try {
+            // /run is empty after a reboot.
+            if (Files.notExists(run)) {
+                Files.createDirectories(run);
+                Files.createFile(bootMarker);
+            }
+            // The launcher syncs this directory after an import with ctr.
+            Files.deleteIfExists(run.resolve("blobs"));
+            Files.createSymbolicLink(
+                    run.resolve("blobs"), Blobs.of(settings.paths()).directory().toAbsolutePath());
+        } catch (IOException failure) {
+            throw new ContainerdUnavailable("failed to prepare %s: %s".formatted(run, failure), failure);
+        }
+    }
+
+    /** Restores the built-in pod network's reservations of the addresses that sandboxes use. */
+    public void reserveAddresses(CriClient cri) throws IOException {
+        var records = new CniStateCleanup(CNI_RECORDS);
+        for (PodSandbox sandbox : cri.listPodSandboxes(Map.of())) {
+            String address = cri.podSandboxStatus(sandbox.getId())
+                    .map(status -> status.getNetwork().getIp())
+                    .orElse("");
+            records.reserve(address, sandbox.getId());
+        }
+    }
+
     private void cleanUpNetworkRecords() {
         CniStateCleanup records = new CniStateCleanup(CNI_RECORDS);
         records.removeUnreadableResults();
-        if (isFirstSinceBoot) {
+        if (isFirstSinceBoot()) {
             records.freeAddresses();
         }
     }
 
     /** Returns true if this is containerd's first start since boot, so that no earlier container is running. */
     public boolean isFirstSinceBoot() {
-        return isFirstSinceBoot;
+        return Files.exists(bootMarker);
+    }
+
+    /** Ends {@link #isFirstSinceBoot}. Call it before the first container starts. */
+    public void markBootHandled() throws IOException {
+        Files.deleteIfExists(bootMarker);
     }
 
     /** Returns true if containerd has run on this host before. */
@@ -118,6 +165,10 @@ public final class Containerd implements AutoCloseable {
     }
 
     public boolean isUp() {
+        return hasResponded && isAlive();
+    }
+
+    private boolean isAlive() {
         return process.map(ProcessHandle::isAlive).orElse(false);
     }
 
@@ -148,30 +199,25 @@ public final class Containerd implements AutoCloseable {
                     file, settings.toToml() + runtimes, settings.host().usesSystemd());
             AlternativeRuntimes.require(settings.defaults().runtime(), wanted);
             settings.defaults().requireSnapshotter(wanted, settings.paths().containerdRoot());
-            boolean unchanged = Files.exists(file) && Files.readString(file).equals(wanted);
+            boolean unchanged = textOf(file).equals(wanted);
             if (!unchanged) {
-                writeSecret(file, wanted);
+                AtomicFile.write(file, wanted, "rw-------"); // may contain registry credentials
             }
-            if (!Files.exists(settings.paths().crictlConfig())) {
-                Files.writeString(settings.paths().crictlConfig(), crictlConfig());
+            // trim() also removes the zeros that a power failure can leave.
+            if (textOf(settings.paths().crictlConfig()).trim().isEmpty()) {
+                AtomicFile.write(settings.paths().crictlConfig(), crictlConfig(), "rw-r--r--");
             }
             return unchanged;
-        } catch (IOException failure) {
+        } catch (IOException | UncheckedIOException failure) {
             throw new ContainerdUnavailable(
                     "failed to write the containerd configuration %s: %s".formatted(file, failure.getMessage()),
                     failure);
         }
     }
 
-    /** Writes a file with restricted permissions, because the file may contain registry credentials. */
-    private static void writeSecret(Path file, String text) throws IOException {
-        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rw-------");
-        if (Files.exists(file)) {
-            Files.setPosixFilePermissions(file, ownerOnly);
-        } else {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(ownerOnly));
-        }
-        Files.writeString(file, text);
+    /** Accepts a missing file and invalid UTF-8. */
+    private static String textOf(Path file) throws IOException {
+        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
     }
 
     /** The configuration that lets our or upstream's crictl work without flags. The administrator's settings are kept. */
@@ -192,7 +238,20 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
+    private void repairData() {
+        try {
+            data.repair(new OrphanedContainers(settings, CNI_RECORDS)::remove);
+        } catch (IOException | UncheckedIOException | CommandFailed failure) {
+            throw new ContainerdUnavailable(
+                    "failed to check or repair containerd's data in %s: %s"
+                            .formatted(settings.paths().containerdRoot(), failure),
+                    failure);
+        }
+    }
+
     private void launch() {
+        hasResponded = false;
+        repairData();
         Path log = settings.paths().containerdLog();
         ProcessBuilder builder = new ProcessBuilder(
                         "setsid",
@@ -231,22 +290,28 @@ public final class Containerd implements AutoCloseable {
     }
 
     private void awaitAnswer() {
-        long deadline = System.nanoTime() + START_DEADLINE.toNanos();
+        long deadline = System.nanoTime() + START_WAIT.toNanos();
         while (System.nanoTime() < deadline) {
             if (answers()) {
+                markResponding();
                 return;
             }
-            if (!isUp()) {
-                throw new ContainerdUnavailable("containerd exited right after it started; see its log, "
-                        + settings.paths().containerdLog());
+            if (!isAlive()) {
+                throw new ContainerdUnavailable(
+                        ("containerd exited right after it started; see its log, %s. If it reports a damaged database, delete %s: "
+                                        + "the next start restores the images and recreates the containers")
+                                .formatted(settings.paths().containerdLog(), data.database()));
             }
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
-        throw new ContainerdUnavailable("containerd did not respond on %s within %d s; see %s"
-                .formatted(
-                        settings.paths().containerdSocket(),
-                        START_DEADLINE.toSeconds(),
-                        settings.paths().containerdLog()));
+        LOG.atWarn()
+                .addKeyValue("file", settings.paths().containerdLog())
+                .log("containerd is still starting; the node is not Ready until it responds");
+    }
+
+    private void markResponding() {
+        hasResponded = true;
+        onResponding.run();
     }
 
     private boolean answers() {
@@ -262,7 +327,7 @@ public final class Containerd implements AutoCloseable {
     }
 
     private void restartIfExited() {
-        if (!isUp()) {
+        if (!isAlive()) {
             if (!isRestarting) {
                 LOG.atWarn()
                         .addKeyValue("log", settings.paths().containerdLog())
@@ -271,6 +336,8 @@ public final class Containerd implements AutoCloseable {
             isRestarting = true;
             launch();
             awaitAnswer();
+        } else if (!hasResponded && answers()) {
+            markResponding();
         }
         isRestarting = false;
     }

@@ -15,7 +15,13 @@ import tools.jackson.databind.ObjectMapper;
 record ImageArchive(Path file) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration DEADLINE = Duration.ofMinutes(10);
-    private static final String NAME = "io.containerd.image.name";
+    private static final long SLOWEST_BYTES_PER_SECOND = 200_000;
+    static final String NAME = "io.containerd.image.name";
+
+    /** The deadline of an import grows with its size, because ctr reports no progress. */
+    static Duration deadline(long bytes) {
+        return DEADLINE.plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND);
+    }
 
     /** A command that reads the archive. The file name, or {@code -} for a compressed archive, is placed between the two lists. */
     Command readBy(List<String> before, List<String> after) {
@@ -33,7 +39,7 @@ record ImageArchive(Path file) {
             words.add("-");
         }
         words.addAll(after);
-        return new Command(words, "", DEADLINE);
+        return new Command(words, "", deadline(file.toFile().length()));
     }
 
     /**

@@ -4,13 +4,17 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +34,7 @@ public final class ImageArchives {
     /** The tag of an on-demand archive that matches every tag of its image. */
     private static final String ANY = ":any";
 
+    private static final int MOST_SCANS_BETWEEN_RETRIES = 32;
     private static final Pattern TAG = Pattern.compile(":[^:/@]+$");
 
     private final Path directory;
@@ -38,12 +43,16 @@ public final class ImageArchives {
     private final Path ctr;
     private final Path socket;
     private final List<String> importCommand;
+    private final Blobs blobs;
+    /** The number of scans since the import of an archive first failed, by the archive's name and mark. */
+    private Map<String, Integer> failing = Map.of();
 
     /** @param onDemand a directory of archives that few nodes need; see {@link #bring} */
     public ImageArchives(ContainerdSettings settings, Path onDemand) {
         this.directory = settings.paths().images();
         this.onDemand = onDemand;
         this.notes = settings.paths().containerdRoot().resolve("imported-archives");
+        this.blobs = Blobs.of(settings.paths());
         this.ctr = settings.programs().ctr();
         this.socket = settings.paths().containerdSocket();
         List<String> words = new ArrayList<>(
@@ -54,21 +63,31 @@ public final class ImageArchives {
         this.importCommand = List.copyOf(words);
     }
 
-    /** Imports new archives and returns their number. A corrupt archive is logged and retried when it changes. */
+    List<String> importCommand() {
+        return importCommand;
+    }
+
+    /** Imports new archives and returns their number. A failed import is logged, and retried with a backoff or when the archive changes. */
     public int importNew() {
         Properties imported = readNotes();
+        Map<String, Integer> stillFailing = new HashMap<>();
         int count = 0;
         for (Path archive : archives(directory)) {
             String name = archive.getFileName().toString();
             String mark = markOf(archive);
-            if (!mark.isEmpty() && !mark.equals(imported.getProperty(name))) {
-                if (importOne(archive)) {
-                    count++;
-                    imported.setProperty(CONTENT + name, String.join(" ", namesIn(archive)));
-                }
+            if (mark.isEmpty() || (mark.equals(imported.getProperty(name)) && imported.containsKey(CONTENT + name))) {
+                continue;
+            }
+            int scans = failing.getOrDefault(name + mark, 0);
+            if ((Integer.bitCount(scans) == 1 || scans % MOST_SCANS_BETWEEN_RETRIES == 0) && importOne(archive)) {
+                count++;
+                imported.setProperty(CONTENT + name, String.join(" ", namesIn(archive)));
                 imported.setProperty(name, mark);
+            } else {
+                stillFailing.put(name + mark, scans + 1);
             }
         }
+        failing = stillFailing;
         if (count > 0) {
             writeNotes(imported);
         }
@@ -147,16 +166,17 @@ public final class ImageArchives {
                 .toList();
     }
 
-    /** Makes the next scan import all archives again. */
-    public void importAgain() {
-        try {
-            Files.deleteIfExists(notes);
-        } catch (IOException failure) {
-            LOG.atWarn()
-                    .addKeyValue("file", notes)
-                    .setCause(failure)
-                    .log("failed to remove the record of imported images");
+    /** Makes the next scan import the archives again that contain an image with a matching name. */
+    void importAgain(Predicate<String> isLost) {
+        Properties imported = readNotes();
+        for (Path archive : archives(directory)) {
+            if (Stream.of(imported.getProperty(CONTENT + archive.getFileName(), "")
+                            .split(" "))
+                    .anyMatch(isLost)) {
+                imported.remove(archive.getFileName().toString());
+            }
         }
+        writeNotes(imported);
     }
 
     /** The imported images of the archives that still exist. */
@@ -201,12 +221,13 @@ public final class ImageArchives {
         long start = System.nanoTime();
         try {
             new ImageArchive(archive).readBy(importCommand, List.of()).runOrThrow();
+            blobs.sync();
             LOG.atInfo()
                     .addKeyValue("archive", archive.getFileName())
                     .addKeyValue("millis", (System.nanoTime() - start) / 1_000_000)
                     .log("imported images");
             return true;
-        } catch (CommandFailed failure) {
+        } catch (CommandFailed | IOException failure) {
             LOG.atError()
                     .addKeyValue("archive", archive)
                     .addKeyValue("reason", failure.getMessage())
@@ -218,9 +239,11 @@ public final class ImageArchives {
     private Properties readNotes() {
         Properties imported = new Properties();
         if (Files.exists(notes)) {
-            try (var in = Files.newBufferedReader(notes)) {
-                imported.load(in);
-            } catch (IOException unreadable) {
+            try {
+                String text = Files.readString(notes);
+                // Omits a truncated last line.
+                imported.load(new StringReader(text.substring(0, text.lastIndexOf('\n') + 1)));
+            } catch (IOException | IllegalArgumentException unreadable) {
                 LOG.atWarn()
                         .addKeyValue("file", notes)
                         .setCause(unreadable)

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.image;
 import io.kvorum.files.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -18,13 +19,15 @@ import java.util.function.Supplier;
  * the next boot. Not thread-safe.
  */
 public final class ImageSync {
+    /** The name of the record in containerd's directory. */
+    public static final String FILE = "images-on-disk";
+
     /** Distinguishes an empty list from an empty file, which only a power failure can leave. */
     private static final String FIRST_LINE = "# images whose files are on the disk";
 
     private final Path list;
     private final Supplier<Set<String>> images;
     private final Runnable sync;
-    private Optional<Set<String>> synced = Optional.empty();
 
     /**
      * @param list the file that records the synced images
@@ -38,21 +41,20 @@ public final class ImageSync {
     }
 
     /** Starts the record for a runtime without images. Each new image is unsynced until it is recorded. */
-    public void begin() {
-        write(Set.of());
+    public static void begin(Path list) {
+        write(list, Set.of());
     }
 
     /** Syncs new images. */
     public void step() {
         Set<String> now = Set.copyOf(images.get());
-        Set<String> before = synced.or(this::listed).orElse(Set.of());
+        Set<String> before = listed().orElse(Set.of());
         if (!before.containsAll(now)) {
             sync.run();
         }
         if (!before.equals(now)) {
-            write(now);
+            write(list, now);
         }
-        synced = Optional.of(now);
     }
 
     /** The images that a power failure may have left incomplete; empty if there is no record. */
@@ -70,7 +72,7 @@ public final class ImageSync {
             return Optional.empty();
         }
         try {
-            List<String> lines = Files.readAllLines(list);
+            List<String> lines = Files.readAllLines(list, StandardCharsets.ISO_8859_1);
             return lines.isEmpty() || !lines.getFirst().equals(FIRST_LINE)
                     ? Optional.empty()
                     : Optional.of(Set.copyOf(lines.subList(1, lines.size())));
@@ -79,7 +81,7 @@ public final class ImageSync {
         }
     }
 
-    private void write(Set<String> ids) {
+    private static void write(Path list, Set<String> ids) {
         StringBuilder text = new StringBuilder(FIRST_LINE).append('\n');
         new TreeSet<>(ids).forEach(id -> text.append(id).append('\n'));
         try {

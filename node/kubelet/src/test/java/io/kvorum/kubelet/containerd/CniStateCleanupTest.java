@@ -25,6 +25,19 @@ class CniStateCleanupTest {
     }
 
     @Test
+    void missingAndDamagedReservationsAreRestored() throws IOException {
+        Files.write(addresses.resolve("10.42.0.7"), new byte[] {-1, 0});
+
+        records.reserve("10.42.0.7", "a");
+        records.reserve("10.42.0.8", "b");
+        records.reserve("", "host-network");
+
+        assertThat(addresses.resolve("10.42.0.7")).content().isEqualTo("a\r\neth0");
+        assertThat(addresses.resolve("10.42.0.8")).content().isEqualTo("b\r\neth0");
+        assertThat(addresses.toFile().list()).hasSize(2);
+    }
+
+    @Test
     void resultsThatAPowerCutLeftEmptyAreRemoved() throws IOException {
         Path whole = Files.writeString(results.resolve("cbr0-1-eth0"), "{\"kind\": \"cniCacheV1\"}");
         Files.writeString(results.resolve("cbr0-2-eth0"), "");

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,33 @@ class ImageArchivesTest {
                 .content()
                 .contains("images import --snapshotter overlayfs " + place.resolve("on-demand/spare.tar"));
         assertThat(archives.bring("docker.io/" + IMAGE)).isTrue();
+    }
+
+    @Test
+    void aFailedImportIsRetriedAlthoughAnotherSucceeded() throws IOException {
+        ImageArchives archives = withOnDemand(IMAGE);
+        Files.writeString(ctr(), "case $* in *till.tar) exit 1;; esac\n", StandardOpenOption.APPEND);
+        provide("till.tar", "manifest.json", "[{\"RepoTags\": [\"till:1\"]}]");
+        provide("shop.tar", "manifest.json", "[{\"RepoTags\": [\"shop:1\"]}]");
+        assertThat(archives.importNew()).isEqualTo(1);
+        ctr();
+
+        assertThat(archives.importNew()).isEqualTo(1);
+    }
+
+    @Test
+    void aDamagedRecordOfImportsIsRebuilt() throws IOException {
+        ImageArchives archives = withOnDemand(IMAGE);
+        provide("a.tar", "manifest.json", "[{\"RepoTags\": [\"till:1\"]}]");
+        archives.importNew();
+        Path record = NodePaths.under(place).containerdRoot().resolve("imported-archives");
+        String text = Files.readString(record);
+
+        for (String damaged : List.of(text.substring(0, text.length() - 6), "a=\\" + "uZ\n")) {
+            Files.writeString(record, damaged);
+            assertThat(archives.importNew()).isEqualTo(1);
+            assertThat(archives.images()).containsExactly("docker.io/library/till:1");
+        }
     }
 
     /** For example by crictl rmi --prune on an air-gapped node. */

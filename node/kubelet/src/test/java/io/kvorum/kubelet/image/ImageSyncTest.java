@@ -69,7 +69,7 @@ class ImageSyncTest {
 
     @Test
     void imageAddedBeforeTheFirstSyncIsTreatedAsPossiblyCorrupt() {
-        sync.begin();
+        ImageSync.begin(directory.resolve(ImageSync.FILE));
         images.add("sha256:1");
 
         assertThat(afterRestart().unsure()).containsExactly("sha256:1");

@@ -1,0 +1,99 @@
+package io.kvorum.kubelet.containerd;
+
+import io.kvorum.files.Directories;
+import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.image.ImageSync;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Detects and repairs damage to containerd's files. Used only by the thread that launches containerd, while containerd is not running. */
+final class ContainerdData {
+    private static final Logger LOG = LoggerFactory.getLogger(ContainerdData.class);
+    private static final String SNAPSHOTTER = "io.containerd.snapshotter.v1.";
+
+    private final NodePaths paths;
+    private final Path root;
+    private final Path snapshotter;
+    private final Blobs blobs;
+
+    ContainerdData(NodePaths paths, String snapshotter) {
+        this.paths = paths;
+        this.root = paths.containerdRoot();
+        this.snapshotter = root.resolve(SNAPSHOTTER + snapshotter);
+        this.blobs = Blobs.of(paths);
+    }
+
+    Path database() {
+        return root.resolve("io.containerd.metadata.v1.bolt/meta.db");
+    }
+
+    /** @param removeContainers stops all containers, which containerd cannot find without its databases */
+    void repair(Runnable removeContainers) throws IOException {
+        setDamagedBlobsAside();
+        Path layers = snapshotter.resolve("metadata.db");
+        if (isDamaged(database(), blobs.directory())) {
+            reset(database(), removeContainers);
+        } else if (isDamaged(layers, snapshotter.resolve("snapshots"))) {
+            reset(layers, removeContainers);
+        }
+    }
+
+    /** containerd never verifies or replaces a blob that exists. {@link ImageRepair} handles missing ones. */
+    private void setDamagedBlobsAside() {
+        try {
+            for (String digest : blobs.digests()) {
+                if (blobs.isDamaged(digest)) {
+                    LOG.atWarn().addKeyValue("file", blobs.file(digest)).log("setting a damaged image blob aside");
+                    setAside(blobs.file(digest));
+                }
+            }
+        } catch (IOException failure) {
+            LOG.atWarn().setCause(failure).log("failed to verify the image blobs");
+        }
+    }
+
+    /** containerd takes a missing or empty database for a new one, and then deletes the data as garbage. */
+    private static boolean isDamaged(Path database, Path data) throws IOException {
+        return (Files.notExists(database) || Files.size(database) == 0)
+                ? !Directories.names(data).isEmpty()
+                : !BoltFile.isIntact(database);
+    }
+
+    /** Removes the database first and the blobs last, so that an interrupted reset is detected as damage and repeated. */
+    private void reset(Path damaged, Runnable removeContainers) throws IOException {
+        LOG.atWarn()
+                .addKeyValue("file", damaged)
+                .log("a database of containerd is damaged; restoring the images and recreating this node's containers");
+        new RetainedImages(paths).retain(ImageNamesFile.of(paths).read(), blobs.digests());
+        removeContainers.run();
+        ImageSync.begin(root.resolve(ImageSync.FILE));
+        setAside(database());
+        for (String name : Directories.names(root)) {
+            if (name.startsWith(SNAPSHOTTER) || name.equals("io.containerd.grpc.v1.cri")) {
+                empty(root.resolve(name));
+            }
+        }
+        empty(root.resolve(Blobs.PLUGIN));
+    }
+
+    /** Keeps the directory, which may be a mount point. */
+    private static void empty(Path directory) throws IOException {
+        for (String name : Directories.names(directory)) {
+            Directories.delete(directory.resolve(name));
+            Directories.sync(directory);
+        }
+    }
+
+    private void setAside(Path file) throws IOException {
+        if (Files.exists(file)) {
+            Path directory = root.resolve("damaged");
+            Directories.createPrivate(directory);
+            Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            Directories.sync(directory);
+        }
+    }
+}

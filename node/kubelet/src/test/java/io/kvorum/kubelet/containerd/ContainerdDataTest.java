@@ -1,0 +1,100 @@
+package io.kvorum.kubelet.containerd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cri.ImageRecords;
+import io.kvorum.kubelet.config.NodePaths;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ContainerdDataTest {
+    /** The digest of {@code {}}. */
+    private static final String DIGEST = "sha256:44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a";
+
+    @TempDir
+    private Path directory;
+
+    private NodePaths paths;
+    private ContainerdData data;
+    private Path blob;
+    private int resets;
+
+    @BeforeEach
+    void createImage() throws IOException {
+        paths = NodePaths.under(directory);
+        data = new ContainerdData(paths, "overlayfs");
+        Files.createDirectories(Blobs.of(paths).directory());
+        Files.createDirectories(data.database().getParent());
+        blob = Files.writeString(Blobs.of(paths).file(DIGEST), "{}");
+        ImageNamesFile.of(paths).write(new TreeMap<>(Map.of("till:1", new ImageRecords.Target("manifest", DIGEST))));
+    }
+
+    /** The first meta page of a new database with four pages. */
+    private static byte[] database() {
+        String meta = "0000000000000000 0400000000000000 edda0ced02000000 0010000000000000 0300000000000000"
+                + " 0000000000000000 0200000000000000 0400000000000000 0000000000000000 eefd8946116e5107";
+        return Arrays.copyOf(HexFormat.of().parseHex(meta.replace(" ", "")), 4 * 4096);
+    }
+
+    @Test
+    void intactDataIsUnchanged() throws IOException {
+        Files.write(data.database(), database());
+
+        data.repair(() -> resets++);
+
+        assertThat(resets).isZero();
+        assertThat(blob).exists();
+    }
+
+    @Test
+    void anEmptyTruncatedOrZeroedDatabaseIsSetAside() throws IOException {
+        for (byte[] damaged : List.of(new byte[0], Arrays.copyOf(database(), 8192), new byte[16_384])) {
+            Files.write(data.database(), damaged);
+            data.repair(() -> resets++);
+            assertThat(paths.containerdRoot().resolve("damaged/meta.db")).hasBinaryContent(damaged);
+        }
+        data.repair(() -> resets++);
+
+        assertThat(resets).isEqualTo(3);
+    }
+
+    @Test
+    void aDamagedBlobIsSetAside() throws IOException {
+        Files.write(data.database(), database());
+        Files.writeString(blob, "{|");
+
+        data.repair(() -> resets++);
+
+        assertThat(resets).isZero();
+        assertThat(blob).doesNotExist();
+        assertThat(paths.containerdRoot().resolve("damaged").resolve(blob.getFileName()))
+                .hasContent("{|");
+    }
+
+    @Test
+    void imagesOfAMissingDatabaseAreRetainedUntilContainerdHasThemAgain() throws IOException {
+        data.repair(() -> resets++);
+        var retained = new RetainedImages(paths);
+        retained.restore(Set.of(), List.of("false"));
+        retained.release(Set.of());
+        assertThat(blob).doesNotExist();
+
+        Path store = paths.containerdRoot().resolve(Blobs.PLUGIN);
+        retained.restore(Set.of(), List.of("tar", "-C", store.toString(), "-xf"));
+        retained.release(Set.of("till:1"));
+
+        assertThat(store.resolve("index.json")).content().contains("till:1", DIGEST);
+        assertThat(blob).hasContent("{}");
+        assertThat(retained.exist()).isFalse();
+    }
+}

@@ -1,0 +1,155 @@
+package io.kvorum.e2e.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.Await;
+import io.kvorum.e2e.fixture.Distribution;
+import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.OneServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A node repairs containerd's state, and keeps an image that has neither an archive nor a registry. */
+@Tag("damage")
+class RuntimeRepairTest {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String IMAGE = "docker.io/library/only-here:1";
+    private static final String PROCESSES = "grep -l '^httpd' /proc/[0-9]*/cmdline 2>/dev/null || true";
+    private static final String ROOT = "/var/lib/rancher/k3s/agent/containerd";
+
+    @RegisterExtension
+    static final Lab lab = new Lab("rtfix", "10.155.0", 1);
+
+    private static OneServer server;
+
+    @BeforeAll
+    static void runPod() throws IOException {
+        server = OneServer.start(lab, "--disable=local-storage,metrics-server");
+        run(
+                "%s --name %s --out /run/image.tar --busybox --text /www/index.html:served && %s images import /run/image.tar"
+                        .formatted(Lab.repository().resolve("tests/lab/mkimage"), IMAGE, Distribution.program("ctr")));
+        server.apply("""
+                apiVersion: apps/v1
+                kind: DaemonSet
+                metadata: {name: web}
+                spec:
+                  selector: {matchLabels: {app: web}}
+                  template:
+                    metadata: {labels: {app: web}}
+                    spec:
+                      containers:
+                      - name: web
+                        image: %s
+                        command: [sh, -c, 'trap exit TERM; httpd -f -h /www & wait']
+                        ports: [{containerPort: 80, hostPort: 8080}]
+                """.formatted(IMAGE));
+        awaitOneServingContainer();
+        Await.until(
+                "the saved image name",
+                LIMIT,
+                () -> run("cat image-names || true").contains(IMAGE));
+    }
+
+    @Test
+    void damagedDatabasesAreRebuilt() {
+        for (String damage : List.of(": >*.bolt/meta.db", "truncate -s 8192 *.overlayfs/metadata.db")) {
+            String before = run(PROCESSES);
+
+            restartAfter(damage);
+
+            awaitOneServingContainer();
+            assertThat(run(PROCESSES)).isNotEqualTo(before);
+            assertThat(run("ls")).doesNotContain("retained-images");
+            assertThat(run("ls /run/netns").lines()).hasSize(1);
+        }
+    }
+
+    @Test
+    void blobsStatusFilesAndAddressReservationsAreRepaired() {
+        String reservations = "grep -r eth0 /var/lib/cni/networks";
+        String reserved = run(reservations);
+        String manifest = run("ls *.content/blobs/sha256/$(grep -m1 pause image-names | sed 's/.*://')")
+                .strip();
+        String content = run("cat " + manifest);
+        String before = run(PROCESSES);
+
+        restartAfter(
+                "truncate -s 20 %s *.cri/containers/*/status; rm /var/lib/cni/networks/cbr0/10.*".formatted(manifest));
+
+        Await.until("the restart of the container", LIMIT, () -> !run(PROCESSES).equals(before), server::log);
+        awaitOneServingContainer();
+        assertThat(run(reservations)).isEqualTo(reserved);
+        assertThat(run("cat " + manifest)).isEqualTo(content);
+    }
+
+    @Test
+    void theControlPlaneRunsWhileContainerdIsSlowToStart() {
+        stop();
+        // containerd waits for this lock.
+        lab.spawn(
+                "h1",
+                "lock",
+                List.of(
+                        "flock",
+                        ROOT + "/io.containerd.metadata.v1.bolt/meta.db",
+                        "sh",
+                        "-c",
+                        "echo locked; sleep 600"));
+        Await.until("the lock", LIMIT, () -> lab.log("h1", "lock").contains("locked"));
+        server.start();
+        try {
+            Await.until(
+                    "a NotReady node",
+                    LIMIT,
+                    () -> server.tryKubectl("get", "nodes", "-o", "yaml").out().contains("container runtime is down"),
+                    server::log);
+            server.kubectl("create", "namespace", "meanwhile");
+            Await.until(
+                    "a controller's write",
+                    LIMIT,
+                    () -> server.tryKubectl("get", "-n", "meanwhile", "serviceaccount/default")
+                                    .exitCode()
+                            == 0);
+        } finally {
+            lab.kill("h1", "lock", "KILL");
+        }
+        server.awaitReady();
+        awaitOneServingContainer();
+    }
+
+    private static void stop() {
+        server.kill("TERM");
+        Await.until("the server's exit", LIMIT, () -> !server.isRunning());
+    }
+
+    private static void restartAfter(String damage) {
+        stop();
+        run(damage);
+        int offset = lab.log("h1", "kvorum").length();
+        server.start();
+        Await.until(
+                "the kubelet",
+                LIMIT,
+                () -> lab.log("h1", "kvorum").substring(offset).contains("the kubelet is running pods"),
+                server::log);
+    }
+
+    private static void awaitOneServingContainer() {
+        String get = "curl -s -m 2 --noproxy '*' http://%s:8080/ || true".formatted(lab.address("h1"));
+        Await.until(
+                "one container that serves the host port",
+                LIMIT,
+                () -> run(get).contains("served") && run(PROCESSES).lines().count() == 1,
+                server::log);
+    }
+
+    private static String run(String script) {
+        return lab.exec("h1", LIMIT, "bash", "-ec", "cd " + ROOT + "; " + script)
+                .expectSuccess();
+    }
+}
