@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the newest snapshot that this server saved and verified. The directory can be on an unresponsive network file system, so a slow
+ * Finds the newest snapshot that this server saved with a quorum. The directory can be on an unresponsive network file system, so a slow
  * listing continues in the background and the caller gets the previous result. Thread-safe.
  */
 final class NewestSnapshot {
@@ -53,6 +53,7 @@ final class NewestSnapshot {
                     .filter(each -> each.particulars()
                             .filter(details -> details.node().equals(node))
                             .isPresent())
+                    .filter(each -> !each.isStale())
                     .reduce((earlier, later) -> later);
         } catch (SnapshotInaccessible e) {
             LOG.atDebug().setCause(e).log("failed to list the snapshots");

@@ -2,6 +2,7 @@ package io.kvorum.snapshots;
 
 import io.kvorum.model.GoBoolean;
 import io.kvorum.model.GoDuration;
+import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.s3.ProxyRules;
 import io.kvorum.snapshot.s3.S3Settings;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The values of the {@code --etcd-s3-...} flags, keyed by name without that prefix. Immutable; {@code toString} hides them. */
 public final class S3Options {
@@ -56,6 +58,11 @@ public final class S3Options {
         return new S3Options(both, others.environment.isEmpty() ? environment : others.environment);
     }
 
+    boolean hasLocationOf(S3Options other) {
+        return Stream.of("endpoint", "bucket", "folder", "config-secret")
+                .allMatch(name -> text(name).equals(other.text(name)));
+    }
+
     /** The Secret with the remaining settings. It is ignored if a flag sets the bucket. */
     public Optional<String> secret() {
         return values.containsKey("bucket") ? Optional.empty() : Optional.ofNullable(values.get("config-secret"));
@@ -65,7 +72,7 @@ public final class S3Options {
     public Optional<Integer> retention() {
         return Optional.ofNullable(values.get("retention")).map(text -> {
             try {
-                return Math.max(1, Integer.parseInt(text));
+                return Retention.limit(Integer.parseInt(text));
             } catch (NumberFormatException e) {
                 throw new IllegalArgumentException(
                         "--etcd-s3-retention must be a number, not \"%s\"".formatted(text), e);

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -29,8 +28,6 @@ final class ServerBucket {
     private final SnapshotSettings settings;
     private final String node;
     private final S3ConfigSecret secret;
-    /** Held for a whole upload, because a new upload deletes unfinished ones as leftovers of a killed process. */
-    private final ReentrantLock uploading = new ReentrantLock();
     /** The metadata of the snapshots in S3, keyed by location. */
     private final Map<String, ObjectMetadata> metadata = new ConcurrentHashMap<>();
     /** Listings repeat during an outage, so only the first failure is logged. */
@@ -56,32 +53,25 @@ final class ServerBucket {
         }
     }
 
-    /** @return the snapshots deleted from S3 because they exceeded the retention */
+    /** Uploads a snapshot, and returns those that then exceeded the retention and were deleted. Calls must not overlap. */
     Result copy(
             SavedSnapshot saved,
-            SnapshotRequest request,
-            int kept,
+            BucketRequest request,
+            Optional<Retention> retention,
             SaveProgress progress,
             Consumer<BucketSnapshot> uploaded) {
-        return work(request.bucket(), (bucket, options) -> {
-            BucketSnapshot copy = upload(saved, bucket, progress);
+        return attempt(request, (bucket, options) -> {
+            BucketSnapshot copy = bucket.upload(saved, done -> progress.reached(SaveProgress.Step.UPLOADING, done));
             LOG.atInfo()
                     .addKeyValue("snapshot", copy.location())
                     .addKeyValue("bytes", copy.sizeBytes())
                     .log("snapshot uploaded and verified");
             uploaded.accept(copy);
-            return bucket.prune(
-                    new Retention(request.prefix(), node, options.retention().orElse(kept)).after(saved.name()));
+            return retention
+                    .map(local -> bucket.prune(new Retention(
+                            local.prefix(), node, options.retention().orElse(local.keep()), local.justSaved())))
+                    .orElse(List.of());
         });
-    }
-
-    private BucketSnapshot upload(SavedSnapshot saved, S3Bucket bucket, SaveProgress progress) {
-        uploading.lock();
-        try {
-            return bucket.upload(saved, done -> progress.reached(SaveProgress.Step.UPLOADING, done));
-        } finally {
-            uploading.unlock();
-        }
     }
 
     Result list(BucketRequest request) {

@@ -5,17 +5,19 @@ import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.pki.Trust;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -51,12 +53,16 @@ public final class SnapshotClient {
         Path authority = dataDirectory.resolve("server/tls/server-ca.crt");
         Path tokenFile = dataDirectory.resolve("server/token");
         try {
-            String text = token == null ? Files.readString(tokenFile) : token;
+            String text = token == null
+                    ? ServerTokenFile.in(dataDirectory.resolve("server"))
+                            .read()
+                            .orElseThrow(() -> new NoSuchFileException(tokenFile.toString()))
+                    : token;
             return new SnapshotClient(
                     server,
                     ServerToken.parse(text).password(),
                     Trust.clientContext(new ClusterCaTrustManager(Pem.certificates(authority)), null));
-        } catch (IOException | PkiException e) {
+        } catch (IOException | UncheckedIOException | PkiException e) {
             throw new SnapshotOperationFailed(
                     ("cannot read %s and %s; run this command as root on a server that has been started, or set its "
                                     + "--data-dir (%s)")

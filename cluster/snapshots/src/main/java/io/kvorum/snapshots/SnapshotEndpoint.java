@@ -143,8 +143,8 @@ public final class SnapshotEndpoint implements Endpoint {
         SnapshotService.Saved saved = service.save(wanted, progress);
         ObjectNode result = result(List.of(saved.snapshot()), saved.deleted());
         result.put("file", saved.snapshot().file().toAbsolutePath().toString());
-        saved.bucketFailure().ifPresent(reason -> result.put(BUCKET_FAILURE, reason));
-        return result;
+        saved.snapshot().warning().ifPresent(text -> result.put("warning", text));
+        return with(result, saved.bucket());
     }
 
     private static String prefix(JsonNode request) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -29,6 +30,10 @@ public final class SnapshotEvents {
 
     void saved(ObjectNode file) throws IOException {
         tell(file, "Normal", "ETCDSnapshotCreated", "Snapshot %s saved on %s".formatted(name(file), place(file)));
+        Optional<String> warning = SnapshotObjects.warning(file);
+        if (warning.isPresent()) {
+            tell(file, "Warning", "ETCDSnapshotStale", warning.get());
+        }
     }
 
     void failed(ObjectNode file) throws IOException {

@@ -73,6 +73,7 @@ final class SnapshotMonitor implements SnapshotObserver {
         if (result.location().isPresent() && history.upload().equals(before)) {
             history.recordUpload(result.snapshots().stream()
                     .filter(each -> ownName.matcher(each.name().text()).matches())
+                    .filter(each -> !each.isStale())
                     .map(SnapshotMonitor::takenAt)
                     .max(Comparator.naturalOrder()));
         }
@@ -85,6 +86,9 @@ final class SnapshotMonitor implements SnapshotObserver {
 
     @Override
     public void uploaded(BucketSnapshot copy, Duration took) {
-        history.recordUpload(Optional.of(takenAt(copy)));
+        // A repeated upload can be older than the last one.
+        if (!copy.isStale() && history.upload().filter(takenAt(copy)::isBefore).isEmpty()) {
+            history.recordUpload(Optional.of(takenAt(copy)));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.snapshot.catalogue.NamedSnapshot;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotDetails;
 import io.kvorum.snapshot.s3.BucketSnapshot;
@@ -8,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -66,6 +69,7 @@ public final class SnapshotObjects {
                 .put("nodeName", BUCKET)
                 .put("snapshotName", copy.name().text())
                 .set("s3", place(copy.bucket()));
+        markIfStale(copy, object);
         object.putObject("status")
                 .put("creationTime", time)
                 .put("readyToUse", true)
@@ -108,11 +112,26 @@ public final class SnapshotObjects {
                 .put("nodeName", node)
                 .put("snapshotName", name);
         snapshot.particulars().ifPresent(known -> metadata(known, spec.putObject("metadata")));
+        markIfStale(snapshot, object);
         object.putObject("status")
                 .put("creationTime", time(snapshot))
                 .put("readyToUse", true)
                 .put("size", Long.toString(snapshot.sizeBytes()));
         return object;
+    }
+
+    private static void markIfStale(NamedSnapshot snapshot, ObjectNode object) {
+        if (snapshot.isStale()) {
+            object.withObject("/spec/metadata").put("stale", "true");
+        }
+    }
+
+    /** Returns the warning for the user if the object describes a stale snapshot. */
+    public static Optional<String> warning(JsonNode object) {
+        return object.at("/spec/metadata")
+                .optional("stale")
+                .map(_ -> NamedSnapshot.staleWarning(
+                        object.at("/spec/snapshotName").asString("")));
     }
 
     private static void metadata(SnapshotDetails known, ObjectNode into) {

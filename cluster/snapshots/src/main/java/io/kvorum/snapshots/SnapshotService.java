@@ -10,20 +10,20 @@ import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.snapshot.catalogue.SnapshotName;
-import io.kvorum.snapshot.schedule.CronTimes;
-import io.kvorum.snapshot.schedule.SnapshotSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +43,11 @@ public final class SnapshotService implements AutoCloseable {
     /** The free space that a snapshot must leave on its disk, which often also holds the store. */
     private static final long SPARE_BYTES = 64L << 20;
 
+    /** A save waits this long for earlier ones, unless too many are already waiting. */
+    private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(30);
+
+    private static final int MAX_QUEUED = 8;
+
     private final Supplier<PointInTimeContent> store;
     private final SnapshotSettings settings;
     private final Naming naming;
@@ -51,7 +56,11 @@ public final class SnapshotService implements AutoCloseable {
     private final SnapshotCatalogue catalogue;
     private final ServerBucket bucket;
     private final NamespaceRestore namespaces;
-    private final @Nullable SnapshotSchedule schedule;
+    private final SnapshotUploads uploads;
+    private final AtomicLong scheduledCount = new AtomicLong();
+
+    /** Held while a snapshot is written and older ones are pruned, but not during an upload. */
+    private final ReentrantLock saving = new ReentrantLock(true);
 
     /**
      * The origin of the snapshots.
@@ -67,11 +76,7 @@ public final class SnapshotService implements AutoCloseable {
      */
     public record Cluster(SnapshotApi objects, SnapshotObserver observer, Supplier<String> password) {}
 
-    /**
-     * Starts the schedule, if it is enabled.
-     *
-     * @param store supplies the store's current content
-     */
+    /** @param store supplies the store's current content */
     public SnapshotService(
             Supplier<PointInTimeContent> store,
             SnapshotSettings settings,
@@ -86,84 +91,93 @@ public final class SnapshotService implements AutoCloseable {
         this.catalogue = new SnapshotCatalogue(settings.directory());
         this.bucket = new ServerBucket(settings, naming.node(), new S3ConfigSecret(cluster.objects()));
         this.namespaces = new NamespaceRestore(cluster.objects(), cluster.password(), BuiltInCatalogue.load());
-        this.schedule = settings.isScheduled()
-                ? new SnapshotSchedule(
-                        CronTimes.parse(settings.cron(), ZoneId.systemDefault()),
-                        clock,
-                        this::latestScheduled,
-                        this::saveScheduled)
-                : null;
-    }
-
-    private Optional<Instant> latestScheduled() {
-        return catalogue.list().stream()
-                .filter(each -> each.name().text().startsWith(settings.prefix() + "-"))
-                .reduce((earlier, later) -> later)
-                .map(SavedSnapshot::createdAt);
-    }
-
-    private void saveScheduled() {
-        var request = new SnapshotRequest(
-                settings.prefix(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(settings.retention()),
-                BucketRequest.AS_SET);
-        save(request, (step, done) -> {});
+        this.uploads = new SnapshotUploads(settings, naming.node(), bucket, observer);
     }
 
     /**
      * The result of a save.
      *
      * @param deleted older snapshots with the same prefix that exceeded the retention
-     * @param bucketFailure the reason why a requested S3 upload failed
+     * @param bucket those that were deleted from S3, or the reason why a requested upload failed
      */
-    public record Saved(SavedSnapshot snapshot, List<SavedSnapshot> deleted, Optional<String> bucketFailure) {
-        public Saved {
+    record Saved(SavedSnapshot snapshot, List<SavedSnapshot> deleted, ServerBucket.Result bucket) {
+        Saved {
             deleted = List.copyOf(deleted);
         }
     }
 
-    /** Saves a snapshot, then deletes the snapshots with the same prefix that exceed the retention limit. */
-    public Saved save(SnapshotRequest request, SaveProgress progress) {
-        return IdlePriorityThread.call("snapshot-save", () -> saveNow(request, progress));
+    /** Saves a snapshot, then deletes the snapshots with the same prefix that exceed the retention limit. Waits for earlier saves. */
+    Saved save(SnapshotRequest request, SaveProgress progress) {
+        return upload(exclusively(() -> saveLocally(request, store, progress)), request, progress);
     }
 
-    private Saved saveNow(SnapshotRequest request, SaveProgress progress) {
+    /** Saves a snapshot if it is still needed after earlier saves have finished. Fails instead of saving a stale one. */
+    void saveIf(BooleanSupplier isNeeded, SnapshotRequest request) {
+        Optional<Saved> saved = exclusively(() -> isNeeded.getAsBoolean()
+                ? Optional.of(saveLocally(request, this::confirmedContent, (_, _) -> {}))
+                : Optional.empty());
+        saved.ifPresent(local -> upload(local, request, (_, _) -> {}));
+    }
+
+    private PointInTimeContent confirmedContent() {
+        PointInTimeContent content = store.get();
+        if (content.isStale()) {
+            content.close();
+            throw new SnapshotOperationFailed("cannot save a current snapshot without a quorum");
+        }
+        return content;
+    }
+
+    private <T> T exclusively(Supplier<T> work) {
+        try {
+            if (saving.getQueueLength() >= MAX_QUEUED || !saving.tryLock(QUEUE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new SaveInProgress();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SnapshotOperationFailed("interrupted while waiting for another snapshot", e);
+        }
+        try {
+            return IdlePriorityThread.call("snapshot-save", work);
+        } finally {
+            saving.unlock();
+        }
+    }
+
+    private Saved saveLocally(SnapshotRequest request, Supplier<PointInTimeContent> source, SaveProgress progress) {
         long from = System.nanoTime();
         Instant now = clock.instant();
         try {
             SnapshotCatalogue target = catalogueOf(request.directory());
             boolean isCompressed = request.isCompressed().orElse(settings.isCompressed());
             SavedSnapshot saved;
-            try (PointInTimeContent content = store.get()) {
+            try (PointInTimeContent content = source.get()) {
                 rejectWithoutSpace(target.directory(), content.sizeBytes(), isCompressed);
-                var order = new SaveOptions(request.prefix(), naming.node(), isCompressed, naming.tokenHash());
+                var order = new SaveOptions(
+                        request.prefix(),
+                        naming.node(),
+                        isCompressed,
+                        naming.tokenHash(),
+                        uploads.isRepeatable(request));
                 saved = target.save(order, content, now, progress);
             }
-            tell(saved, since(from));
-            var retention = new Retention(request.prefix(), naming.node(), kept(request));
-            List<SavedSnapshot> deleted = prune(target, retention.after(saved.name()));
-            return new Saved(saved, deleted, upload(saved, request, progress));
-        } catch (RuntimeException e) {
-            if (!(e instanceof SaveInProgress)) {
-                String name = "%s-%s-%d".formatted(request.prefix(), naming.node(), now.getEpochSecond());
-                observer.failed(new FailedSnapshot(name, now, String.valueOf(e.getMessage())), since(from));
+            if (!saved.isStale() && request.prefix().equals(settings.prefix())) {
+                scheduledCount.incrementAndGet();
             }
+            tell(saved, since(from));
+            return new Saved(saved, prune(target, retention(request, saved)), ServerBucket.Result.NONE);
+        } catch (RuntimeException e) {
+            String name = "%s-%s-%d".formatted(request.prefix(), naming.node(), now.getEpochSecond());
+            observer.failed(new FailedSnapshot(name, now, String.valueOf(e.getMessage())), since(from));
             throw e;
         }
     }
 
-    /** @return the reason why a requested upload failed */
-    private Optional<String> upload(SavedSnapshot saved, SnapshotRequest request, SaveProgress progress) {
-        long from = System.nanoTime();
-        ServerBucket.Result result =
-                bucket.copy(saved, request, kept(request), progress, copy -> observer.uploaded(copy, since(from)));
-        result.snapshots().forEach(observer::deleted);
-        result.failure()
-                .ifPresent(reason -> observer.uploadFailed(
-                        new FailedSnapshot(saved.name().text(), saved.createdAt(), reason), since(from)));
-        return result.failure();
+    private Saved upload(Saved local, SnapshotRequest request, SaveProgress progress) {
+        SavedSnapshot saved = local.snapshot();
+        ServerBucket.Result result = IdlePriorityThread.call(
+                "snapshot-upload", () -> uploads.upload(saved, request.bucket(), retention(request, saved), progress));
+        return new Saved(saved, local.deleted(), result);
     }
 
     private static Duration since(long nanos) {
@@ -176,11 +190,22 @@ public final class SnapshotService implements AutoCloseable {
                 .addKeyValue("bytes", saved.sizeBytes())
                 .addKeyValue("millis", took.toMillis())
                 .log("snapshot saved and verified");
+        warnIfStale(saved);
         observer.saved(saved, took);
     }
 
-    private int kept(SnapshotRequest request) {
-        return request.retention().orElse(Math.max(LEAST_KEPT_ON_DEMAND, settings.retention()));
+    static void warnIfStale(SavedSnapshot saved) {
+        if (saved.isStale()) {
+            LOG.atWarn()
+                    .addKeyValue("snapshot", saved.name())
+                    .log("the snapshot is stale: it was saved without a quorum and may lack recent changes");
+        }
+    }
+
+    private Retention retention(SnapshotRequest request, SavedSnapshot saved) {
+        int kept =
+                request.retention().map(Retention::limit).orElse(Math.max(LEAST_KEPT_ON_DEMAND, settings.retention()));
+        return new Retention(request.prefix(), naming.node(), kept).after(saved.name());
     }
 
     private SnapshotCatalogue catalogueOf(Optional<Path> requested) {
@@ -276,14 +301,28 @@ public final class SnapshotService implements AutoCloseable {
         return result;
     }
 
+    /** This node's snapshots that are not stale, oldest first. */
+    List<SavedSnapshot> ownConfirmed() {
+        return catalogue.list().stream()
+                .filter(each -> each.isOf(naming.node()) && !each.isStale())
+                .toList();
+    }
+
+    /** The number of snapshots with the schedule's prefix that this process saved with a quorum. */
+    long scheduledCount() {
+        return scheduledCount.get();
+    }
+
+    SnapshotUploads uploads() {
+        return uploads;
+    }
+
     public SnapshotSettings settings() {
         return settings;
     }
 
     @Override
     public void close() {
-        if (schedule != null) {
-            schedule.close();
-        }
+        uploads.close();
     }
 }

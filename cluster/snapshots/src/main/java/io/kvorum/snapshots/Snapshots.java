@@ -23,13 +23,14 @@ public final class Snapshots implements ServerComponent {
 
     private final SnapshotFileController records;
     private final SnapshotService service;
+    private final AutomaticSnapshots automatic;
     private final SnapshotEndpoint endpoint;
     private final NewestSnapshot newest;
     private final SnapshotMonitor monitor;
     private final RestoreTestSchedule restoreTests;
 
     /**
-     * Starts the schedule, if it is enabled.
+     * Starts the automatic snapshots and the uploads, if they are enabled.
      *
      * @param node the name of this server's node
      * @param password the server token's password
@@ -66,6 +67,9 @@ public final class Snapshots implements ServerComponent {
                 new RestoreTestSchedule.Parts(tester, newest, history, observers),
                 clock);
         SnapshotHealthMetrics.register(monitor, metrics);
+        this.automatic = new AutomaticSnapshots(service, cluster, history);
+        automatic.start(clock);
+        service.uploads().start();
     }
 
     /**
@@ -99,6 +103,7 @@ public final class Snapshots implements ServerComponent {
     @Override
     public void close() {
         restoreTests.close();
+        automatic.close();
         service.close();
         records.close();
     }

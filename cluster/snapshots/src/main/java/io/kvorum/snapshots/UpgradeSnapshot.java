@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /** The snapshot that a server saves when it starts with a different release, before that release serves the data. Stateless. */
 public final class UpgradeSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeSnapshot.class);
-    private static final String PREFIX = "pre-upgrade";
-    private static final int KEPT = 2;
+    static final String PREFIX = "pre-upgrade";
+    static final int KEPT = 2;
 
     private UpgradeSnapshot() {}
 
@@ -39,9 +39,11 @@ public final class UpgradeSnapshot {
             SnapshotService.requireDirectory(settings, settings.directory());
             SnapshotService.rejectWithoutSpace(settings.directory(), content.sizeBytes(), settings.isCompressed());
             var catalogue = new SnapshotCatalogue(settings.directory());
-            var order = new SaveOptions(PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password));
+            var order = new SaveOptions(
+                    PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password), settings.isForS3());
             SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});
             LOG.atInfo().addKeyValue("file", saved.file()).log("saved a snapshot before the upgrade");
+            SnapshotService.warnIfStale(saved);
             catalogue.prune(new Retention(PREFIX, node, KEPT).after(saved.name()));
             return true;
         } catch (SnapshotOperationFailed

@@ -30,7 +30,7 @@ public final class FakeSnapshotContent implements SnapshotContent {
         return values;
     }
 
-    private FakeSnapshotContent(Map<String, Bytes> objects, Revision before) {
+    FakeSnapshotContent(Map<String, Bytes> objects, Revision before) {
         long revision = before.value();
         for (var each : new TreeMap<>(objects).entrySet()) {
             revision++;

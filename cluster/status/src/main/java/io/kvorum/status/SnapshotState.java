@@ -9,14 +9,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** One server's snapshots. A location is overdue if it has missed two scheduled snapshots while the server was running. */
+/** One server's snapshots. A location is overdue if it has no snapshot from the last two intervals of the schedule. */
 record SnapshotState(Snapshots latest, boolean isLocalOverdue, boolean isS3Overdue) {
     static final SnapshotState NONE = new SnapshotState(new Snapshots(null, null, null), false, false);
+
+    /** The time after startup for saving and uploading a first or missed snapshot. */
+    private static final Duration CATCH_UP = Duration.ofMinutes(30);
 
     static SnapshotState of(SnapshotHealth health, Instant now, Duration uptime) {
         Optional<Instant> dueSince = health.interval()
                 .map(interval -> interval.multipliedBy(2))
-                .filter(allowed -> uptime.compareTo(allowed) > 0)
+                .filter(allowed -> uptime.compareTo(allowed) > 0 || uptime.compareTo(CATCH_UP) > 0)
                 .map(now::minus);
         return new SnapshotState(
                 new Snapshots(

@@ -231,14 +231,14 @@ final class StatusCollectorTest {
     }
 
     @Test
-    void snapshotIsOverdueOnlyAfterTwoIntervalsOfUptime() {
+    void snapshotIsOverdueOnceTheServerHadTimeToCatchUp() {
         var health = new SnapshotHealth(
                 Optional.of(NOW), Optional.empty(), Optional.of(Duration.ofHours(12)), true, Optional.empty());
 
-        self = report("a", self.replica(), SnapshotState.of(health, NOW, Duration.ofHours(23)));
+        self = report("a", self.replica(), SnapshotState.of(health, NOW, Duration.ofMinutes(29)));
         assertThat(collect().problems()).isEmpty();
 
-        self = report("a", self.replica(), SnapshotState.of(health, NOW, Duration.ofHours(25)));
+        self = report("a", self.replica(), SnapshotState.of(health, NOW, Duration.ofMinutes(31)));
         assertThat(collect().problems())
                 .containsExactly("The last two scheduled snapshots of a were not uploaded to S3.");
     }

@@ -1,6 +1,7 @@
 package io.kvorum.cli.snapshot;
 
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.snapshots.SnapshotObjects;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,11 @@ final class SnapshotListCommand implements Callable<Integer> {
             case JSON, YAML -> out.println(chosen.text(list));
         }
         out.flush();
+        list.path("items")
+                .valueStream()
+                .flatMap(each -> SnapshotObjects.warning(each).stream())
+                .distinct()
+                .forEach(spec.commandLine().getErr()::println);
         return SnapshotFlags.bucketOutcome(list, spec.commandLine().getErr());
     }
 

@@ -71,6 +71,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         result.path("created").forEach(each -> out.println("Snapshot " + each.asString() + " saved."));
         result.path("deleted").forEach(each -> out.println("Snapshot " + each.asString() + " deleted."));
+        result.optional("warning").ifPresent(text -> spec.commandLine().getErr().println(text.asString()));
         if (bundle != null && closing.isPresent()) {
             new Bundle(bundle)
                     .write(

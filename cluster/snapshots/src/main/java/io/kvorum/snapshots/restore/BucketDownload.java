@@ -91,6 +91,10 @@ public final class BucketDownload {
                                     found.snapshot().name(),
                                     found.snapshot().createdAt()));
                 }
+                found.snapshot()
+                        .with(bucket.metadata(found.snapshot().name()))
+                        .warning()
+                        .ifPresent(notes);
                 yield found.snapshot();
             }
             case SnapshotMatch.Missing<BucketSnapshot> missing ->

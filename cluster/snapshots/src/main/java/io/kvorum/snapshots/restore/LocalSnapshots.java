@@ -50,6 +50,10 @@ public final class LocalSnapshots {
     public Path find(String text) {
         Path path = Path.of(text);
         if (Files.isRegularFile(path)) {
+            new SnapshotCatalogue(path.toAbsolutePath().resolveSibling(""))
+                    .describe(path)
+                    .flatMap(SavedSnapshot::warning)
+                    .ifPresent(notes);
             return path;
         }
         boolean isPath = path.getNameCount() > 1 || path.isAbsolute();
@@ -67,6 +71,7 @@ public final class LocalSnapshots {
                                     found.snapshot().name(),
                                     found.snapshot().createdAt()));
                 }
+                found.snapshot().warning().ifPresent(notes);
                 yield found.snapshot().file();
             }
             case SnapshotMatch.Missing<SavedSnapshot> missing ->

@@ -2,10 +2,9 @@ package io.kvorum.snapshots.restore;
 
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.snapshot.catalogue.Inspection;
 import io.kvorum.snapshots.SnapshotOperationFailed;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +43,8 @@ public final class ServerPassword {
             if (given != null) {
                 return Optional.of(ServerToken.parse(given).password());
             }
-            return Files.exists(file)
-                    ? Optional.of(ServerToken.parse(Files.readString(file)).password())
-                    : Optional.empty();
-        } catch (IOException | PkiException e) {
+            return ServerTokenFile.read(serverDirectory).map(ServerToken::password);
+        } catch (PkiException e) {
             throw new SnapshotOperationFailed(
                     "the cluster's token cannot be read (%s): %s"
                             .formatted(given == null ? file : "--token", e.getMessage()),

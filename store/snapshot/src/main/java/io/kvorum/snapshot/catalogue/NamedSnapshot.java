@@ -15,4 +15,13 @@ public interface NamedSnapshot {
     default boolean isStale() {
         return data().filter(DataVersion::isStale).isPresent();
     }
+
+    /** The warning for the user if this snapshot is stale. */
+    default Optional<String> warning() {
+        return isStale() ? Optional.of(staleWarning(name().text())) : Optional.empty();
+    }
+
+    static String staleWarning(String name) {
+        return "Snapshot %s is stale: it was saved without a quorum and may lack recent changes.".formatted(name);
+    }
 }

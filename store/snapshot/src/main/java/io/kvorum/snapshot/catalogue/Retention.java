@@ -18,6 +18,11 @@ public record Retention(String prefix, String node, int keep, Optional<SnapshotN
         this(prefix, node, keep, Optional.empty());
     }
 
+    /** Converts a configured count to the number of snapshots to keep. A count below 1 disables pruning. */
+    public static int limit(int count) {
+        return count < 1 ? Integer.MAX_VALUE : count;
+    }
+
     public Retention after(SnapshotName saved) {
         return new Retention(prefix, node, keep, Optional.of(saved));
     }

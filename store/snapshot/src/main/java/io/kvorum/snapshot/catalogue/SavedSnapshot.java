@@ -22,4 +22,11 @@ public record SavedSnapshot(
     public Optional<DataVersion> data() {
         return particulars.flatMap(SnapshotDetails::data);
     }
+
+    /** Returns true if the node saved this snapshot, judging by the name if there is no metadata. */
+    public boolean isOf(String node) {
+        return particulars
+                .map(known -> known.node().equals(node))
+                .orElseGet(() -> name.prefixOn(node).isPresent());
+    }
 }

@@ -169,6 +169,15 @@ public final class SnapshotCatalogue {
         }
     }
 
+    /** Describes one file of this directory; empty if it is missing or its metadata is unreadable. */
+    public Optional<SavedSnapshot> describe(Path file) {
+        try {
+            return read(file);
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
     public Optional<SavedSnapshot> named(SnapshotName name) {
         return list().stream().filter(each -> each.name().equals(name)).findFirst();
     }

@@ -4,6 +4,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.snapshot.catalogue.SnapshotName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -200,7 +201,7 @@ public final class S3Bucket implements AutoCloseable {
     /**
      * Downloads a snapshot. The file appears only when it is complete.
      *
-     * @param target is replaced if it exists
+     * @param target is replaced if it exists, unless it is an intact snapshot
      */
     public void download(SnapshotName name, Path target) {
         Deadline deadline = Deadline.in(settings.timeout());
@@ -210,6 +211,11 @@ public final class S3Bucket implements AutoCloseable {
                 client.getObject(
                         request -> request.bucket(bucket()).key(key(name)).overrideConfiguration(deadline::limit),
                         new Download(part));
+                if (Files.exists(target) && SnapshotCatalogue.isIntact(target) && Files.mismatch(part, target) >= 0) {
+                    throw new BucketFailure(
+                            "it differs from the intact snapshot %s; restore that file by its path, or move it away"
+                                    .formatted(target));
+                }
                 AtomicFile.publish(part, target);
                 return true;
             } finally {

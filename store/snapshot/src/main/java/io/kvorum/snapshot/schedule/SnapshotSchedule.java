@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots on a schedule, on a dedicated thread. If several scheduled times were missed, only one snapshot is taken. A failed
- * snapshot is retried at the next scheduled time.
+ * Takes snapshots on a schedule, on a dedicated thread. If several scheduled times were missed, only one snapshot is taken. The caller
+ * repeats a failed snapshot.
  */
 public final class SnapshotSchedule implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);

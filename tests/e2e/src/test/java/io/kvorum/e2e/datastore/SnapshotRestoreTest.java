@@ -124,7 +124,11 @@ class SnapshotRestoreTest {
         Await.until(
                 "an object of each snapshot",
                 SOON,
-                () -> cluster.kubectl("h2", "get", "etcdsnapshotfiles").lines().count() == 3);
+                () -> cluster.kubectl("h2", "get", "etcdsnapshotfiles")
+                                .lines()
+                                .filter(line -> !line.startsWith("local-initial-"))
+                                .count()
+                        == 3);
         assertThat(cluster.kubectl("h2", "get", "etcdsnapshotfiles"))
                 .containsPattern("local-on-demand-h1-\\d+-[0-9a-f]{6} +on-demand-h1-\\d+ +h1 +file://" + SNAPSHOTS);
         Await.until(

@@ -117,9 +117,13 @@ class DoctorTest {
     @Test
     @Order(5)
     void findsLowDiskAndMemory() {
+        Await.until(
+                "the first snapshot",
+                Duration.ofMinutes(5),
+                () -> LAB.log("h2", "kvorum").contains("snapshot saved and verified"));
         inject(
                 "h2",
-                "mkdir -p %1$s && mount -t tmpfs -o size=32m small %1$s".formatted(SNAPSHOTS),
+                "mount -t tmpfs -o size=32m small %1$s && touch %1$s/recent-h2-$(date +%%s)".formatted(SNAPSHOTS),
                 "umount " + SNAPSHOTS);
         inject(
                 "h3",

@@ -42,7 +42,7 @@ final class StatusTest {
         cluster.awaitReady("h1");
 
         assertThat(await(0, "1 of 1 ready"))
-                .contains("1 of 1 server reachable, leader h1, tolerates no failure", "local none, S3 none")
+                .contains("1 of 1 server reachable, leader h1, tolerates no failure", ", S3 none")
                 .containsPattern("Datastore: +SQLite, \\d");
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ public final class HostProbe {
     private static final Duration SYNC_BUDGET = Duration.ofSeconds(2);
     private static final int SYNCS = 21;
     private static final int PAGE_BYTES = 4096;
+    private static final Duration FIRST_SNAPSHOT_GRACE = Duration.ofMinutes(10);
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("[^.].*-(\\d{9,11})(\\.zip)?");
 
     private HostProbe() {}
@@ -113,8 +115,10 @@ public final class HostProbe {
                     .map(name -> Instant.ofEpochSecond(Long.parseLong(name.group(1))))
                     .max(Comparator.naturalOrder())
                     .orElse(null);
-            return new HostFacts.Snapshots(
-                    directory.toString(), datastore.isScheduled(), newest, datastore.snapshotDue(), joined);
+            Instant due = newest == null && datastore.isScheduled()
+                    ? InstantSource.system().instant().minus(FIRST_SNAPSHOT_GRACE)
+                    : datastore.snapshotDue();
+            return new HostFacts.Snapshots(directory.toString(), datastore.isScheduled(), newest, due, joined);
         }
     }
 }
