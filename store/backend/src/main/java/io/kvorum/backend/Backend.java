@@ -13,11 +13,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,29 +33,31 @@ public final class Backend implements AutoCloseable {
     /** Time that closing waits for open views. After that, the file stays open until the process exits. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Environment environment;
-    private final Arena arena = Arena.ofShared();
-    private final int maxViews;
+    private final BackendConfig config;
+    private final Lmdb lmdb;
     private final Semaphore viewPermits;
-    private final ArrayDeque<ViewSlot> idleSlots = new ArrayDeque<>();
 
     /** LMDB allows one writer and blocks others in a native call, which would pin a virtual thread's carrier. */
     private final ReentrantLock writer = new ReentrantLock();
 
-    private @Nullable ViewSlot writersSlot;
-    private volatile AppliedPosition applied;
+    /** Replaced only while {@link #writer} is held. */
+    private volatile SharedEnvironment current;
+    /** The environment that the last reopening replaced. Guarded by {@link #writer}. */
+    private @Nullable SharedEnvironment replaced;
+
+    private volatile Consumer<BackendException.Corrupt> onDamage = _ -> {};
+    private volatile AppliedPosition applied = AppliedPosition.START;
     private volatile long sizeInUseBytes;
     private volatile boolean isClosed;
 
-    private Backend(Environment environment, int maxViews, AppliedPosition applied, long sizeInUseBytes) {
-        this.environment = environment;
-        this.maxViews = maxViews;
-        this.viewPermits = new Semaphore(maxViews, true);
-        this.applied = applied;
-        this.sizeInUseBytes = sizeInUseBytes;
+    private Backend(BackendConfig config, Lmdb lmdb) {
+        this.config = config;
+        this.lmdb = lmdb;
+        this.viewPermits = new Semaphore(config.maxViews(), true);
+        this.current = openEnvironment();
     }
 
-    /** Opens or creates the database. A directory must not be open twice at the same time. */
+    /** Opens or creates the database. The caller must ensure that no process has the directory open. */
     public static Backend open(BackendConfig config) {
         Path directory = config.directory();
         try {
@@ -67,18 +69,31 @@ public final class Backend implements AutoCloseable {
     }
 
     static Backend open(BackendConfig config, Lmdb lmdb) {
-        Environment environment = Environment.open(lmdb, config, 1);
+        FileCheck.check(config.directory());
+        Backend backend = new Backend(config, lmdb);
         try {
-            Backend backend = openTables(environment, config);
+            backend.applied = backend.readApplied();
             sync(config.directory());
             return backend;
         } catch (RuntimeException e) {
-            environment.lmdb.envClose(environment.handle);
+            backend.current.release();
             throw e;
         }
     }
 
-    private static Backend openTables(Environment environment, BackendConfig config) {
+    private SharedEnvironment openEnvironment() {
+        Environment environment = Environment.open(lmdb, config, 1);
+        try {
+            environment.whenDamaged(damage -> onDamage.accept(damage));
+            openTables(environment);
+            return new SharedEnvironment(environment);
+        } catch (RuntimeException e) {
+            lmdb.envClose(environment.handle);
+            throw e;
+        }
+    }
+
+    private void openTables(Environment environment) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment txn = environment.begin(0);
             boolean isCommitted = false;
@@ -86,12 +101,9 @@ public final class Backend implements AutoCloseable {
                 environment.openTable(txn, OWN_TABLE);
                 config.tables().forEach(table -> environment.openTable(txn, table));
                 recognizeFormat(environment, txn, arena);
-                long sizeInUseBytes = environment.sizeInUseBytes(txn, arena);
+                sizeInUseBytes = environment.sizeInUseBytes(txn, arena);
                 isCommitted = true;
                 environment.check(environment.lmdb.txnCommit(txn), "opening the tables");
-                Backend backend = new Backend(environment, config.maxViews(), AppliedPosition.START, sizeInUseBytes);
-                backend.applied = backend.readApplied();
-                return backend;
             } finally {
                 if (!isCommitted) {
                     environment.lmdb.txnAbort(txn);
@@ -140,7 +152,7 @@ public final class Backend implements AutoCloseable {
 
     /** Sets the listener for detected corruption. It must not block. */
     public void whenDamaged(Consumer<BackendException.Corrupt> told) {
-        environment.whenDamaged(told);
+        onDamage = told;
     }
 
     /**
@@ -150,7 +162,7 @@ public final class Backend implements AutoCloseable {
      */
     public void verify() {
         try (ReadView view = view(CLOSE_TIMEOUT)) {
-            environment.tableNames().forEach(table -> view.scan(table, Bytes.EMPTY, (_, _) -> true));
+            current.environment.tableNames().forEach(table -> view.scan(table, Bytes.EMPTY, (_, _) -> true));
         }
     }
 
@@ -170,13 +182,12 @@ public final class Backend implements AutoCloseable {
 
     /**
      * Writes a batch and retries after an I/O error, to distinguish a short write from a disk failure. A retry is safe: a failed
-     * transaction is aborted, and the next one writes all of its pages again. After a failed write of the meta page, LMDB rejects every
-     * transaction.
+     * transaction is aborted, and the next one writes all of its pages again.
      */
     private void writeWithRetries(WriteBatch batch) {
         for (int attempt = 1; ; attempt++) {
             try {
-                write(batch);
+                sizeInUseBytes = withEnvironment(shared -> write(shared.environment, batch));
                 return;
             } catch (BackendException.InputOutput e) {
                 if (attempt == WRITE_ATTEMPTS) {
@@ -186,14 +197,55 @@ public final class Backend implements AutoCloseable {
         }
     }
 
+    /** Runs an action, and repeats it in a new environment if LMDB has disabled the current one. */
+    private <T> T withEnvironment(Function<SharedEnvironment, T> action) {
+        int panics = 0;
+        while (true) {
+            rejectClosed();
+            SharedEnvironment shared = current;
+            if (shared.retain()) {
+                try {
+                    return action.apply(shared);
+                } catch (BackendException.Panic e) {
+                    if (++panics > WRITE_ATTEMPTS) {
+                        throw e;
+                    }
+                    reopen(shared);
+                } finally {
+                    shared.release();
+                }
+            }
+        }
+    }
+
+    /** Replaces the environment. Its open views remain valid. */
+    private void reopen(SharedEnvironment failed) {
+        writer.lock();
+        try {
+            rejectClosed();
+            if (current == failed) {
+                current = openEnvironment();
+                replaced = failed;
+                failed.release();
+            }
+        } finally {
+            writer.unlock();
+        }
+    }
+
     /**
-     * Writes a batch in one transaction. This method must not block between begin and commit, because LMDB's lock belongs to the carrier
-     * thread.
+     * Writes a batch in one transaction and returns the size in use. This method must not block between begin and commit, because LMDB's
+     * lock belongs to the carrier thread.
      */
-    private void write(WriteBatch batch) {
+    private long write(Environment environment, WriteBatch batch) {
         writer.lock();
         try (Arena scratch = Arena.ofConfined()) {
             rejectClosed();
+            if (replaced != null && replaced.isInUse()) {
+                // the new environment does not know these readers, and would overwrite their pages
+                throw new BackendException.NoSpace(
+                        config.directory(), "a write failed; retrying when earlier reads have finished");
+            }
             MemorySegment key = scratch.allocate(Lmdb.VAL);
             MemorySegment data = scratch.allocate(Lmdb.VAL);
             MemorySegment keyBytes = scratch.allocate(longestKey(batch));
@@ -206,7 +258,7 @@ public final class Backend implements AutoCloseable {
                 long inUse = environment.sizeInUseBytes(txn, scratch);
                 isEnded = true;
                 environment.check(environment.lmdb.txnCommit(txn), "committing");
-                sizeInUseBytes = inUse;
+                return inUse;
             } finally {
                 if (!isEnded) {
                     environment.lmdb.txnAbort(txn);
@@ -227,6 +279,7 @@ public final class Backend implements AutoCloseable {
 
     private void write(
             MemorySegment txn, WriteBatch.Write write, MemorySegment key, MemorySegment keyBytes, MemorySegment data) {
+        Environment environment = current.environment;
         int table = environment.table(write.table());
         keyBytes.asByteBuffer().put(write.key().asReadOnlyBuffer());
         key.set(JAVA_LONG, Lmdb.VAL_SIZE, write.key().length());
@@ -249,27 +302,17 @@ public final class Backend implements AutoCloseable {
      * completely.
      */
     private int put(MemorySegment txn, int table, MemorySegment key, MemorySegment data) {
-        int code = environment.lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE | Lmdb.PUT_APPEND);
-        return code == Lmdb.KEY_EXISTS ? environment.lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE) : code;
+        int code = lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE | Lmdb.PUT_APPEND);
+        return code == Lmdb.KEY_EXISTS ? lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE) : code;
     }
 
     /** @throws BackendException.TooManyViews if none becomes available in time */
     public ReadView view(Duration timeout) {
         rejectClosed();
         takePermits(1, timeout);
-        ViewSlot slot = null;
         try {
-            rejectClosed();
-            slot = idleSlot();
-            if (slot == null) {
-                slot = new ViewSlot(environment, arena);
-            }
-            slot.renew();
-            return new ReadView(environment, slot, this::giveBack);
+            return withEnvironment(shared -> shared.view(viewPermits::release));
         } catch (RuntimeException e) {
-            if (slot != null) {
-                keep(slot);
-            }
             viewPermits.release();
             throw e;
         }
@@ -280,40 +323,17 @@ public final class Backend implements AutoCloseable {
      * and not while another thread closes the backend.
      */
     public ReadView viewOfWriter() {
-        rejectClosed();
-        if (writersSlot == null) {
-            writersSlot = new ViewSlot(environment, arena);
-        }
-        writersSlot.renew();
-        return new ReadView(environment, writersSlot, ViewSlot::reset);
+        return withEnvironment(shared -> shared.view(() -> {}));
     }
 
     private void takePermits(int count, Duration timeout) {
         try {
             if (!viewPermits.tryAcquire(count, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new BackendException.TooManyViews(environment.directory, maxViews);
+                throw new BackendException.TooManyViews(config.directory(), config.maxViews());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new BackendException.TooManyViews(environment.directory, maxViews);
-        }
-    }
-
-    private @Nullable ViewSlot idleSlot() {
-        synchronized (idleSlots) {
-            return idleSlots.pollFirst();
-        }
-    }
-
-    private void giveBack(ViewSlot slot) {
-        slot.reset();
-        keep(slot);
-        viewPermits.release();
-    }
-
-    private void keep(ViewSlot slot) {
-        synchronized (idleSlots) {
-            idleSlots.addFirst(slot);
+            throw new BackendException.TooManyViews(config.directory(), config.maxViews());
         }
     }
 
@@ -322,14 +342,27 @@ public final class Backend implements AutoCloseable {
         rejectClosed();
         takePermits(1, CLOSE_TIMEOUT);
         try (Arena scratch = Arena.ofConfined()) {
-            rejectClosed();
             MemorySegment path = scratch.allocateFrom(target.toString());
-            environment.check(
-                    environment.lmdb.envCopy2(environment.handle, path, Lmdb.COPY_COMPACT), "copying to " + target);
-            sync(target.resolve(Environment.DATA_FILE));
+            Path copy = target.resolve(Environment.DATA_FILE);
+            sync(withEnvironment(shared -> {
+                int code = lmdb.envCopy2(shared.environment.handle, path, Lmdb.COPY_COMPACT);
+                if (code == Lmdb.PANIC) {
+                    delete(copy); // the next attempt must create it
+                }
+                shared.environment.check(code, "copying to " + target);
+                return copy;
+            }));
             sync(target);
         } finally {
             viewPermits.release();
+        }
+    }
+
+    private void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw BackendException.of(e, config.directory());
         }
     }
 
@@ -338,8 +371,7 @@ public final class Backend implements AutoCloseable {
         rejectClosed();
         takePermits(1, CLOSE_TIMEOUT);
         try {
-            rejectClosed();
-            return environment.sizeBytes();
+            return withEnvironment(shared -> shared.environment.sizeBytes());
         } finally {
             viewPermits.release();
         }
@@ -352,7 +384,7 @@ public final class Backend implements AutoCloseable {
 
     private void rejectClosed() {
         if (isClosed) {
-            throw new BackendException.Closed(environment.directory);
+            throw new BackendException.Closed(config.directory());
         }
     }
 
@@ -376,12 +408,7 @@ public final class Backend implements AutoCloseable {
         } finally {
             writer.unlock();
         }
-        takePermits(maxViews, CLOSE_TIMEOUT);
-        idleSlots.forEach(ViewSlot::abort);
-        if (writersSlot != null) {
-            writersSlot.abort();
-        }
-        environment.lmdb.envClose(environment.handle);
-        arena.close();
+        takePermits(config.maxViews(), CLOSE_TIMEOUT);
+        current.release();
     }
 }

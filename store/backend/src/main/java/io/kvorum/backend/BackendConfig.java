@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Settings for opening a database.
  *
- * @param directory directory of the data file and its lock file; created if missing
+ * @param directory directory of the data file; created if missing
  * @param libraryDirectory directory that LMDB's shared library is extracted to
  * @param mapBytes maximum file size; reserves address space, not disk space
  * @param tables names of all tables

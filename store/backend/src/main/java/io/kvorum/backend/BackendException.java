@@ -1,7 +1,7 @@
 package io.kvorum.backend;
 
+import io.kvorum.model.linux.DiskSpace;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A failed database operation. A batch that fails with this exception has changed nothing. */
@@ -31,9 +31,17 @@ public abstract sealed class BackendException extends RuntimeException {
 
     /** The database file is corrupt. */
     public static final class Corrupt extends BackendException {
+        private final String reason;
+
         public Corrupt(Path directory, String reason) {
             super("the database in %s is damaged: %s; restore a snapshot, or remove the directory and rejoin the member"
                     .formatted(directory, reason));
+            this.reason = reason;
+        }
+
+        /** Returns the damage, without the remedy. */
+        public String reason() {
+            return reason;
         }
     }
 
@@ -55,6 +63,13 @@ public abstract sealed class BackendException extends RuntimeException {
     static final class InputOutput extends Unusable {
         private InputOutput(Path directory, String reason) {
             super(directory, reason + "; check the kernel log for disk errors");
+        }
+    }
+
+    /** LMDB failed to write a meta page, and rejects all transactions until the environment is reopened. */
+    static final class Panic extends Unusable {
+        private Panic(Path directory, String reason) {
+            super(directory, reason);
         }
     }
 
@@ -80,6 +95,7 @@ public abstract sealed class BackendException extends RuntimeException {
             case MDB_VERSION_MISMATCH ->
                 new Unusable(directory, reason + "; it was written by a different LMDB version");
             case MDB_READERS_FULL -> new Unusable(directory, reason + "; another process has it open");
+            case Lmdb.PANIC -> new Panic(directory, reason);
             case EIO -> inputOutput(directory, reason);
             case EROFS -> new Unusable(directory, reason + "; the file system has become read-only");
             default -> new Unusable(directory, reason);
@@ -89,8 +105,7 @@ public abstract sealed class BackendException extends RuntimeException {
     /** Converts a failure of code that writes database files without LMDB. */
     public static BackendException of(IOException failure, Path directory) {
         String reason = String.valueOf(failure);
-        boolean isShortage = reason.contains("No space left on device") || reason.contains("Disk quota exceeded");
-        return isShortage
+        return DiskSpace.isShortage(failure)
                 ? new NoSpace(directory, reason + "; free space on its disk")
                 : inputOutput(directory, reason);
     }
@@ -98,7 +113,7 @@ public abstract sealed class BackendException extends RuntimeException {
     /** LMDB reports a short write on a full disk as an I/O error. */
     private static BackendException inputOutput(Path directory, String reason) {
         try {
-            long left = Files.getFileStore(directory).getUsableSpace();
+            long left = DiskSpace.freeBytes(directory);
             if (left < NEARLY_FULL_BYTES) {
                 return new NoSpace(
                         directory, "%s; its disk has %d bytes left, free space on it".formatted(reason, left));
@@ -106,6 +121,8 @@ public abstract sealed class BackendException extends RuntimeException {
         } catch (IOException e) {
             return new Unusable(directory, reason + "; failed to read the free space of its disk: " + e);
         }
-        return new InputOutput(directory, reason);
+        return DiskSpace.isFull(directory)
+                ? new NoSpace(directory, reason + "; free space or inodes on its disk, or raise the disk quota")
+                : new InputOutput(directory, reason);
     }
 }

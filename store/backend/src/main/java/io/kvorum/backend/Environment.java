@@ -52,16 +52,17 @@ final class Environment {
     }
 
     static Environment open(Lmdb lmdb, BackendConfig config, int extraTables) {
-        FileCheck.check(config.directory());
-        try (Arena arena = Arena.ofConfined()) {
+        int readers = config.maxViews() + SPARE_READERS;
+        try (Arena arena = Arena.ofConfined();
+                LockDirectory lock = LockDirectory.create(config.directory(), readers)) {
             MemorySegment out = arena.allocate(ADDRESS);
             check(lmdb.envCreate(out), "creating", config, lmdb);
             MemorySegment env = out.get(ADDRESS, 0);
             try {
                 check(lmdb.envSetMapsize(env, config.mapBytes()), "sizing the map", config, lmdb);
                 check(lmdb.envSetMaxdbs(env, config.tables().size() + extraTables), "sizing", config, lmdb);
-                check(lmdb.envSetMaxreaders(env, config.maxViews() + SPARE_READERS), "sizing", config, lmdb);
-                MemorySegment path = arena.allocateFrom(config.directory().toString());
+                check(lmdb.envSetMaxreaders(env, readers), "sizing", config, lmdb);
+                MemorySegment path = arena.allocateFrom(lock.path().toString());
                 check(lmdb.envOpen(env, path, Lmdb.ENV_NO_TLS, FILE_MODE), "opening", config, lmdb);
                 Environment opened = new Environment(lmdb, config.directory(), env, new LinkedHashMap<>());
                 opened.mendTail();

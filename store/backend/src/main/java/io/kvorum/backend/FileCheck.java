@@ -48,13 +48,15 @@ final class FileCheck {
     private final FileChannel file;
     private final int pageBytes;
     private final long lastPage;
+    private final long fileBytes;
     private final BitSet used = new BitSet();
 
-    private FileCheck(Path directory, FileChannel file, int pageBytes, long lastPage) {
+    private FileCheck(Path directory, FileChannel file, int pageBytes, long lastPage) throws IOException {
         this.directory = directory;
         this.file = file;
         this.pageBytes = pageBytes;
         this.lastPage = lastPage;
+        this.fileBytes = file.size();
         used.set(0, 2);
     }
 
@@ -231,12 +233,17 @@ final class FileCheck {
             long pages = (HEADER + size + pageBytes - 1) / pageBytes;
             require(number >= 2 && number + pages - 1 <= lastPage, "has a value in pages from %d", number);
             byte[] content = kind == Kind.FREE ? take(number, (int) pages) : take(number, 1, (int) pages);
+            // LMDB keeps all pages of a value that shrinks in the transaction that wrote it
+            long stored = i(content, 12) & 0xffffffffL;
             require(
-                    s(content, 10) == OVERFLOW && (i(content, 12) & 0xffffffffL) == pages,
+                    s(content, 10) == OVERFLOW && stored >= pages && stored <= lastPage,
                     "has a value of %d bytes at page %d, which has others",
                     size,
                     number);
-            found[2] += pages;
+            if (stored > pages) {
+                mark(number + pages, (int) (stored - pages));
+            }
+            found[2] += stored;
             return content;
         }
 
@@ -247,6 +254,10 @@ final class FileCheck {
         private byte[] take(long number, int pagesRead, int pages) throws IOException {
             mark(number, pages);
             byte[] content = read(file, number * pageBytes, pagesRead * pageBytes, directory);
+            require(
+                    (number + pages) * pageBytes <= fileBytes,
+                    "has a page %d after the end of the file",
+                    number + pages - 1);
             require(l(content, 0) == number, "has page %d where %d should be", l(content, 0), number);
             return content;
         }

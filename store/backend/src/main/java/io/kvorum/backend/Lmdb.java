@@ -35,6 +35,7 @@ class Lmdb {
     static final int SUCCESS = 0;
     static final int KEY_EXISTS = -30799;
     static final int NOT_FOUND = -30798;
+    static final int PANIC = -30795;
 
     /** {@code MDB_val}: size, then address. */
     static final MemoryLayout VAL = MemoryLayout.structLayout(JAVA_LONG, ADDRESS);
