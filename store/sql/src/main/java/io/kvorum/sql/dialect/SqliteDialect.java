@@ -1,8 +1,8 @@
 package io.kvorum.sql.dialect;
 
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.linux.DiskSpace;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -25,7 +25,6 @@ import org.sqlite.SQLiteException;
 /** SQLite: one file, one server. */
 public class SqliteDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteDialect.class);
-    private static final String LIBRARY_DIRECTORY = "org.sqlite.tmpdir";
     private static final int BUSY_MILLIS = 10_000;
     /**
      * The page size. It is small because even the smallest change writes one table page and one index page. Large values use several
@@ -59,12 +58,14 @@ public class SqliteDialect implements Dialect {
 
     private final Path file;
     private final SqliteWal log;
+    private final SqliteWalFiles logFiles;
     private final SqliteSequence idCount = new SqliteSequence();
     private final SqliteCheckpoints checkpoints;
 
     public SqliteDialect(Path file) {
         this.file = file;
         this.log = new SqliteWal(file);
+        this.logFiles = new SqliteWalFiles(file);
         this.checkpoints = new SqliteCheckpoints(this::connect, log::syncDatabase, CHECKPOINT_BYTES);
     }
 
@@ -91,36 +92,30 @@ public class SqliteDialect implements Dialect {
                     file)) { // the file will contain Secrets, and the write-ahead log inherits the file's mode
                 Files.createFile(file, mode("rw-------"));
             }
-            deleteOldLibraries(directory);
+            SqliteLibrary.provideIn(directory);
         } catch (IOException e) {
+            if (DiskSpace.isShortage(e)) {
+                throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_FULL);
+            }
             throw new OperatorError("the directory of " + file + " cannot be created: " + e.getMessage(), e);
-        }
-        // otherwise the driver unpacks its library into /tmp, which may be mounted noexec
-        if (System.getProperty(LIBRARY_DIRECTORY) == null) {
-            System.setProperty(LIBRARY_DIRECTORY, directory.toString());
         }
         SQLiteConfig alone = new SQLiteConfig();
         alone.setBusyTimeout(BUSY_MILLIS);
         alone.setLockingMode(SQLiteConfig.LockingMode.EXCLUSIVE);
-        try (Connection connection = alone.createConnection(url());
-                Statement statement = connection.createStatement()) {
+        Connection connection = alone.createConnection(url());
+        try (Statement statement = connection.createStatement()) {
             // set before the first page is written; changing the layout later requires copying the whole file
-            setLayout(statement);
+            if (number(connection, "PRAGMA page_count") == 0) { // setting it is a write, which a full disk rejects
+                setLayout(statement);
+            }
             statement.execute("BEGIN IMMEDIATE");
             statement.execute(TABLE);
             statement.execute("COMMIT");
             if (usedBytes(connection) <= CONVERTED_BYTES) {
                 convert(connection, statement);
             }
-        }
-    }
-
-    /** Deletes the native libraries that the driver unpacked for killed processes. */
-    private static void deleteOldLibraries(Path directory) throws IOException {
-        try (DirectoryStream<Path> old = Files.newDirectoryStream(directory, "sqlite-*-libsqlitejdbc.so*")) {
-            for (Path library : old) {
-                Files.deleteIfExists(library);
-            }
+        } finally {
+            logFiles.closeKeepingLog(connection);
         }
     }
 
@@ -189,7 +184,11 @@ public class SqliteDialect implements Dialect {
     }
 
     public long spaceBytes() {
-        return file.toFile().getUsableSpace();
+        try {
+            return DiskSpace.freeBytes(file);
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     /**
@@ -226,7 +225,7 @@ public class SqliteDialect implements Dialect {
         // otherwise the driver queries the last ID after each row
         config.setGetGeneratedKeys(false);
         config.setPragma(SQLiteConfig.Pragma.JOURNAL_SIZE_LIMIT, Integer.toString(LOG_LIMIT_BYTES));
-        Connection connection = config.createConnection(url());
+        Connection connection = logFiles.connect(config);
         try {
             checkpoints.limit(connection);
             // SQLite creates its log at the first read
@@ -250,6 +249,7 @@ public class SqliteDialect implements Dialect {
     @Override
     public void close() {
         checkpoints.close();
+        logFiles.close();
         log.close();
     }
 
@@ -284,6 +284,11 @@ public class SqliteDialect implements Dialect {
             return Failure.OTHER;
         }
         SQLiteErrorCode code = failed.getResultCode();
+        // SQLite does not report an exceeded quota or a file that it cannot create as SQLITE_FULL
+        if ((code == SQLiteErrorCode.SQLITE_IOERR_WRITE || code == SQLiteErrorCode.SQLITE_CANTOPEN)
+                && DiskSpace.isFull(file.toAbsolutePath().resolveSibling(""))) {
+            return Failure.FULL;
+        }
         return switch (SQLiteErrorCode.getErrorCode(code.code & 0xff)) {
             case SQLITE_CONSTRAINT -> Failure.CONFLICT;
             case SQLITE_FULL -> Failure.FULL;

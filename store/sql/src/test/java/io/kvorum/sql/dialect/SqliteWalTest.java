@@ -147,10 +147,10 @@ class SqliteWalTest {
             dialect.prepare();
             try (Connection connection = dialect.connect()) {
                 assertThat(connection.isClosed()).isFalse();
-                // SQLite's own handle, and the one to sync by
+                // the handles of this connection and the dialect's idle one, and the one for syncs
                 assertThat(openFiles())
                         .filteredOn(directory.resolve("new.db-wal").toString()::equals)
-                        .hasSize(2);
+                        .hasSize(3);
             }
         }
     }
@@ -161,7 +161,7 @@ class SqliteWalTest {
         try (SqliteDialect linked = new SqliteDialect(link);
                 Connection connection = linked.connect()) {
             assertThat(connection.isClosed()).isFalse();
-            assertThat(openFiles()).filteredOn(file.toString()::equals).hasSize(2);
+            assertThat(openFiles()).filteredOn(file.toString()::equals).hasSize(3);
         }
     }
 }

@@ -1,0 +1,107 @@
+package io.kvorum.sql.dialect;
+
+import io.kvorum.model.linux.DiskSpace;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteConfig;
+
+/**
+ * Keeps SQLite's write-ahead log and its index usable on a full disk. SQLite needs both even to read, deletes them with its last
+ * connection, and may then be unable to create them again. Thread-safe.
+ */
+final class SqliteWalFiles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteWalFiles.class);
+    /** On these file systems, a write to a mapped file needs space, and raises SIGBUS if there is none. */
+    private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
+
+    private static final long NEARLY_FULL_BYTES = 16 << 20;
+
+    private final Path database;
+    private @Nullable String url;
+    /** An idle connection that outlives all others. */
+    private @Nullable Connection last;
+
+    SqliteWalFiles(Path database) {
+        this.database = database.toAbsolutePath();
+    }
+
+    /** Opens a connection. The log and its index then exist until {@link #close}. */
+    synchronized Connection connect(SQLiteConfig config) throws SQLException {
+        if (url == null) {
+            url = chooseUrl();
+        }
+        if (last == null) {
+            Connection opened = config.createConnection(url);
+            try (Statement statement = opened.createStatement()) {
+                statement.execute("PRAGMA schema_version"); // the first read opens the log
+            } catch (SQLException e) {
+                closeKeepingLog(opened);
+                throw e;
+            }
+            last = opened;
+        }
+        return config.createConnection(url);
+    }
+
+    /** An index in memory locks out other processes, including online backups, so it is used only where the -shm file can fail. */
+    private String chooseUrl() {
+        if (canMapIndex()) {
+            return "jdbc:sqlite:" + database;
+        }
+        LOG.atInfo()
+                .addKeyValue("file", database)
+                .log("opening the database exclusively, because its disk is copy-on-write or nearly full; "
+                        + "back it up with etcd-snapshot save instead of sqlite3");
+        return "jdbc:sqlite:" + database.toUri() + "?vfs=unix-excl";
+    }
+
+    private boolean canMapIndex() {
+        try {
+            FileStore disk = Files.getFileStore(database);
+            return !COPY_ON_WRITE.contains(disk.type()) && DiskSpace.freeBytes(disk) >= NEARLY_FULL_BYTES;
+        } catch (IOException e) {
+            return true; // opening the database reports any problem
+        }
+    }
+
+    /** Closes what may be the last connection. If SQLite deletes the log, its inode remains as an empty log: a full XFS allocates none. */
+    void closeKeepingLog(Connection connection) throws SQLException {
+        try (connection) {
+            Path log = Path.of(database.toRealPath() + "-wal");
+            Path kept = Path.of(log + ".kept");
+            Files.deleteIfExists(kept);
+            Files.createLink(kept, log);
+            connection.close();
+            if (Files.notExists(log)) {
+                Files.write(kept, new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+                Files.createLink(log, kept); // unlike a rename, never replaces the log of another process
+            }
+            Files.delete(kept);
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("did not keep an empty SQLite write-ahead log");
+        }
+    }
+
+    /** Must be called after the other connections are closed. */
+    @Override
+    public synchronized void close() {
+        try {
+            if (last != null) {
+                closeKeepingLog(last);
+            }
+        } catch (SQLException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to close the last SQLite connection");
+        }
+        last = null;
+    }
+}
