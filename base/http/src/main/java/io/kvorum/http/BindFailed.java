@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.model.linux.Errno;
 import java.net.InetSocketAddress;
 
 /** A listener cannot bind to its configured address. */
@@ -11,15 +12,15 @@ public final class BindFailed extends RuntimeException {
     private static String text(InetSocketAddress address, Throwable cause) {
         String host = address.getHostString();
         String found = String.valueOf(cause.getMessage());
-        if (found.contains("in use")) {
+        if (Errno.EADDRINUSE.matches(cause)) {
             return "port %d is in use by another process (address %s); stop that process or choose another port"
                     .formatted(address.getPort(), host);
         }
-        if (found.contains("assign requested address")) {
+        if (Errno.EADDRNOTAVAIL.matches(cause)) {
             return "cannot listen on %s port %d: no interface of this host has that address"
                     .formatted(host, address.getPort());
         }
-        if (found.contains("denied")) {
+        if (Errno.EACCES.matches(cause)) {
             return "not permitted to listen on port %d (address %s): ports below 1024 require root or CAP_NET_BIND_SERVICE"
                     .formatted(address.getPort(), host);
         }

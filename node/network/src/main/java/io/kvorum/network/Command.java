@@ -75,7 +75,9 @@ public record Command(List<String> words, String input, Duration deadline) {
 
     private Process start() {
         try {
-            return new ProcessBuilder(words).start();
+            var builder = new ProcessBuilder(words);
+            builder.environment().put("LC_ALL", "C"); // callers parse the output
+            return builder.start();
         } catch (IOException cannotStart) {
             throw new CommandFailed(words, "cannot be started: " + cannotStart.getMessage());
         }

@@ -1,5 +1,6 @@
 package io.kvorum.crictl.session;
 
+import io.kvorum.model.linux.Errno;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -38,7 +39,7 @@ public record Endpoint(Path socket) {
 
     private String reason(Exception failure) {
         String text = String.valueOf(failure.getMessage());
-        if (failure instanceof AccessDeniedException || text.contains("Permission denied")) {
+        if (failure instanceof AccessDeniedException || Errno.EACCES.matches(failure)) {
             return "permission denied; run this as root";
         }
         if (!Files.exists(socket)) {

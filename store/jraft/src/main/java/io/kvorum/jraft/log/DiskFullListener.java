@@ -1,5 +1,6 @@
 package io.kvorum.jraft.log;
 
+import io.kvorum.model.linux.DiskSpace;
 import java.io.IOException;
 
 /** Is notified when the disk has no space for more entries. Called by the appending thread. */
@@ -36,9 +37,8 @@ public interface DiskFullListener {
         }
     }
 
-    /** Returns true if the failure means that the disk is full. The JDK reports a full disk only through the operating system's message. */
+    /** Returns true if the failure means that the disk is full. */
     static boolean isShortage(IOException failure) {
-        String text = String.valueOf(failure.getMessage());
-        return text.contains("No space left on device") || text.contains("Disk quota exceeded");
+        return DiskSpace.isShortage(failure);
     }
 }

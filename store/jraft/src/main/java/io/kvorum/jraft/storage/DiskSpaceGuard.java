@@ -2,6 +2,7 @@ package io.kvorum.jraft.storage;
 
 import io.kvorum.jraft.log.DiskFullListener;
 import io.kvorum.jraft.time.Deadline;
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -25,7 +26,6 @@ public final class DiskSpaceGuard implements DiskFullListener {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration STATE_WAIT = Duration.ofMinutes(1);
     private static final int RESERVE_BYTES = 1 << 20;
-    private static final long ENOUGH_BYTES = 3L << 20;
     private static final long SNAPSHOT_BYTES = 4L << 20;
     private static final long VOTE_BYTES = 256L << 10;
 
@@ -37,6 +37,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
     private volatile @Nullable String shortage;
     private volatile @Nullable String voteTrouble;
     private volatile @Nullable String stateTrouble;
+    private volatile boolean isVoteOutOfSpace;
     private volatile boolean isStateShortageLogged;
     private volatile @Nullable BackgroundTask voteRetry;
     private volatile Runnable retry = () -> {};
@@ -48,14 +49,19 @@ public final class DiskSpaceGuard implements DiskFullListener {
         this.onShortage = onShortage;
     }
 
-    public void keepReserve() {
+    /** Writes the reserve file unless it is complete. Returns false if the disk has no space for it. */
+    public boolean keepReserve() {
         try {
-            if (!Files.exists(reserve)) {
+            if (!Files.exists(reserve) || Files.size(reserve) < RESERVE_BYTES) {
                 Files.write(reserve, new byte[RESERVE_BYTES]);
             }
         } catch (IOException e) {
+            if (DiskSpace.isShortage(e)) {
+                return false;
+            }
             LOG.atWarn().addKeyValue("file", reserve).setCause(e).log("failed to create the disk space reserve file");
         }
+        return true;
     }
 
     /** The reason why proposals are rejected; empty while they are accepted. */
@@ -75,10 +81,12 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     void voteWritten() {
         voteTrouble = null;
+        isVoteOutOfSpace = false;
         cancelVoteRetry();
     }
 
     void voteNotWritten(Path file, IOException failure) {
+        isVoteOutOfSpace = DiskSpace.isShortage(failure);
         if (voteTrouble == null) {
             LOG.atError()
                     .addKeyValue("file", file)
@@ -107,15 +115,13 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     @Override
     public boolean waitForSpace(IOException failure) {
-        reportShortage(failure);
-        onShortage.run();
         try {
             do {
                 reportShortage(failure);
                 if (closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
                     return false;
                 }
-            } while (usable() < ENOUGH_BYTES); // entries must not use the space that is reserved for votes
+            } while (!keepReserve()); // entries must not use the space that is reserved for votes
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -131,6 +137,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
                     .addKeyValue("folder", directory)
                     .addKeyValue("reason", failure.getMessage())
                     .log("no disk space for the Raft log; waiting for free space");
+            onShortage.run();
         }
     }
 
@@ -178,7 +185,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
 
     /** Frees disk space before the term and vote are persisted. */
     void makeSpaceForVote() {
-        if (usable() < VOTE_BYTES) {
+        if (isVoteOutOfSpace || usable() < VOTE_BYTES) {
             try {
                 Files.deleteIfExists(reserve);
             } catch (IOException e) {
@@ -194,7 +201,7 @@ public final class DiskSpaceGuard implements DiskFullListener {
                 known = Files.getFileStore(directory); // parses the mount table
                 disk = known;
             }
-            return known.getUsableSpace();
+            return DiskSpace.freeBytes(known);
         } catch (IOException e) {
             return Long.MAX_VALUE; // the write will report the problem
         }
