@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminKubeconfigFile {
     private static final String OWNER_ALONE = "rw-------";
+    private static final int SET_GROUP_ID = 02000;
 
     private AdminKubeconfigFile() {}
 
@@ -33,12 +34,32 @@ final class AdminKubeconfigFile {
         try {
             makeDirectory(place.file());
             String mode = place.mode() == null ? presentMode(place.file()) : place.mode();
+            if (place.group() == null) {
+                resetGroup(place.file());
+            }
             AtomicFile.write(place.file(), text(serverCaPem, admin, port), mode);
         } catch (UncheckedIOException e) {
             throw new OperatorError(
                     "cannot write the admin kubeconfig %s: %s".formatted(place.file(), e.getCause()), e);
         }
         giveTo(place, place.group());
+    }
+
+    /** Gives the file the group of a new file. An unchanged file is not replaced, and would keep a group that is no longer configured. */
+    private static void resetGroup(Path file) {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try {
+            Path directory = file.resolveSibling(".");
+            boolean isInherited = ((int) Files.getAttribute(directory, "unix:mode") & SET_GROUP_ID) != 0;
+            Object group = Files.getAttribute(isInherited ? directory : Path.of("/proc/self"), "unix:gid");
+            if (!group.equals(Files.getAttribute(file, "unix:gid"))) {
+                Files.setAttribute(file, "unix:gid", group, LinkOption.NOFOLLOW_LINKS);
+            }
+        } catch (IOException notPermitted) {
+            AtomicFile.delete(file);
+        }
     }
 
     private static String presentMode(Path file) {

@@ -49,10 +49,11 @@ class ServerCredentialsTest {
     void emptyTokenFileAfterAPowerLossGetsTheConfiguredToken() throws IOException {
         TokenFiles.ensure(directory, "one", CA);
         Files.writeString(directory.resolve("token"), "");
+        Files.delete(directory.resolve("token.backup"));
 
         assertThatThrownBy(() -> TokenFiles.ensure(directory, null, CA))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("is empty; write the cluster's token into it");
+                .hasMessageContaining("is missing or damaged; write the cluster's token into it");
         assertThat(TokenFiles.ensure(directory, "one", CA).password()).isEqualTo("one");
     }
 
@@ -104,5 +105,37 @@ class ServerCredentialsTest {
                     .isInstanceOfAny(OperatorError.class, java.nio.channels.OverlappingFileLockException.class);
         }
         DataDirectoryLock.take(directory).close();
+    }
+
+    @Test
+    void truncatedOrDeletedTokenIsRestored() throws IOException {
+        ServerToken token = TokenFiles.ensure(directory, null, CA);
+
+        Files.writeString(directory.resolve("token"), token.secureForm().substring(0, 90));
+        assertThat(TokenFiles.ensure(directory, null, CA)).isEqualTo(token);
+        Files.delete(directory.resolve("token"));
+        assertThat(TokenFiles.ensure(directory, null, CA)).isEqualTo(token);
+        assertThat(directory.resolve("token")).hasContent(token.secureForm());
+    }
+
+    @Test
+    void configuredTokenConfirmsAnEditOrDeletion() throws IOException {
+        ServerToken token = TokenFiles.ensure(directory, "secret2", CA);
+
+        Files.writeString(directory.resolve("token"), token.secureForm().replace("secret2", "secret3") + "\n");
+        assertThat(TokenFiles.ensure(directory, "secret3", CA).password()).isEqualTo("secret3");
+        Files.delete(directory.resolve("token"));
+        assertThat(TokenFiles.ensure(directory, "other", CA).password()).isEqualTo("other");
+    }
+
+    @Test
+    void absoluteLinksIntoAMovedDirectoryBecomeRelative() throws IOException {
+        Path node = Files.createSymbolicLink(directory.resolve("node-token"), directory.resolve("old/token"));
+        Path agent = Files.createSymbolicLink(directory.resolve("agent-token"), directory.resolve("old/token"));
+
+        TokenFiles.showForAgents(directory, null, TokenFiles.ensure(directory, null, CA));
+
+        assertThat(Files.readSymbolicLink(node)).hasToString("token");
+        assertThat(Files.readSymbolicLink(agent)).hasToString("token");
     }
 }

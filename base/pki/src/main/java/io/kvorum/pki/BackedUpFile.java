@@ -85,7 +85,7 @@ public final class BackedUpFile {
     }
 
     public void delete() {
-        AtomicFile.delete(backup);
         AtomicFile.delete(file);
+        AtomicFile.delete(backup);
     }
 }

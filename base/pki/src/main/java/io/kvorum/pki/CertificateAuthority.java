@@ -1,6 +1,5 @@
 package io.kvorum.pki;
 
-import io.kvorum.files.AtomicFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -53,6 +52,8 @@ public final class CertificateAuthority {
     public static CertificateAuthority openOrCreate(Path directory, String file, String label, InstantSource clock) {
         Path certificateFile = directory.resolve(file + ".crt");
         Path keyFile = directory.resolve(file + ".key");
+        var files = new KeyPairFiles(certificateFile, keyFile);
+        files.completeWrite();
         if (Files.exists(keyFile) != Files.exists(certificateFile)) {
             throw new PkiException(
                     certificateFile,
@@ -62,8 +63,7 @@ public final class CertificateAuthority {
             return open(certificateFile, keyFile, clock);
         }
         CertificateAuthority created = create(label, clock);
-        AtomicFile.write(keyFile, Pem.encode(created.keys.getPrivate()), "rw-------");
-        AtomicFile.write(certificateFile, Pem.encode(created.chain), "rw-r--r--");
+        files.write(created.keys.getPrivate(), created.chain);
         return created;
     }
 
@@ -79,7 +79,9 @@ public final class CertificateAuthority {
         List<X509Certificate> chain = Pem.certificates(certificateFile);
         KeyPair keys = Pem.ownKeyPair(keyFile);
         if (!keys.getPublic().equals(chain.getFirst().getPublicKey())) {
-            throw new PkiException(keyFile, "does not belong to " + certificateFile.getFileName());
+            throw new PkiException(
+                    keyFile,
+                    "does not belong to %s; restore both from a backup".formatted(certificateFile.getFileName()));
         }
         return new CertificateAuthority(keys, chain, clock);
     }

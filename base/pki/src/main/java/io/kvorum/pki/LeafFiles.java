@@ -83,7 +83,7 @@ public final class LeafFiles {
 
     private static boolean fits(Identity present, CertificateAuthority authority, LeafProfile profile, Instant now) {
         X509Certificate leaf = present.certificate();
-        return leaf.getIssuerX500Principal().equals(authority.certificate().getSubjectX500Principal())
+        return Trust.isIntact(present.chain(), authority.chain())
                 && SubjectName.of(leaf).commonName().equals(profile.commonName())
                 && (!isPlausible(now, authority) || isInSeason(leaf, now))
                 && alternativeNames(leaf).containsAll(canonical(profile.names()));

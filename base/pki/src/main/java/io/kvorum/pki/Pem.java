@@ -21,6 +21,7 @@ import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -100,7 +101,7 @@ public final class Pem {
         try {
             certificates = parsed(read(file));
         } catch (IOException | CertificateException e) {
-            throw new PkiException(file, "is corrupt; restore it from a backup, or remove it to generate a new one", e);
+            throw new PkiException(file, "is corrupt" + FROM_ELSEWHERE, e);
         }
         if (certificates.isEmpty()) {
             throw new PkiException(file, "contains no certificate" + FROM_ELSEWHERE);
@@ -125,6 +126,8 @@ public final class Pem {
                     certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
                 }
             }
+        } catch (RuntimeException e) { // the parser reports malformed data with many exception types
+            throw new IOException("malformed PEM data", e);
         }
         return List.copyOf(certificates);
     }
@@ -180,6 +183,8 @@ public final class Pem {
                     pairs.add(pair);
                 }
             }
+        } catch (RuntimeException e) { // the parser reports malformed data with many exception types
+            throw new IOException("malformed PEM data", e);
         }
         return List.copyOf(pairs);
     }
@@ -216,10 +221,25 @@ public final class Pem {
 
     private static @Nullable KeyPair keyPair(JcaPEMKeyConverter converter, Object object) throws IOException {
         return switch (object) {
-            case PEMKeyPair pair -> withPublicKey(converter.getPrivateKey(pair.getPrivateKeyInfo()));
+            case PEMKeyPair pair ->
+                verified(withPublicKey(converter.getPrivateKey(pair.getPrivateKeyInfo())), pair.getPublicKeyInfo());
             case PrivateKeyInfo info -> withPublicKey(converter.getPrivateKey(info));
             default -> null;
         };
+    }
+
+    /** Rejects an EC key whose stored public key is damaged, because other programs use that instead of computing it. */
+    private static KeyPair verified(KeyPair pair, @Nullable SubjectPublicKeyInfo stored) throws IOException {
+        if (stored != null && pair.getPrivate() instanceof ECPrivateKey) {
+            byte[] found = stored.getPublicKeyData().getBytes();
+            byte[] computed = SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded())
+                    .getPublicKeyData()
+                    .getBytes();
+            if (found.length == computed.length && !Arrays.equals(found, computed)) { // a compressed point is shorter
+                throw new IOException("the public key does not match the private key");
+            }
+        }
+        return pair;
     }
 
     /** Computes the public key, because not every tool stores it with the private key. */

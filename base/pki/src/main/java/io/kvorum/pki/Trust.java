@@ -3,6 +3,7 @@ package io.kvorum.pki;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -53,5 +54,23 @@ public final class Trust {
         } catch (GeneralSecurityException e) {
             return false;
         }
+    }
+
+    /** Returns true if the first CA certificate signed the leaf, and the leaf's chain has no damaged copy of a CA certificate. */
+    public static boolean isIntact(List<X509Certificate> chain, List<X509Certificate> authorities) {
+        return isSignedBy(chain.getFirst(), authorities.getFirst())
+                && chain.stream()
+                        .skip(1)
+                        .filter(each -> !authorities.contains(each))
+                        .noneMatch(each -> authorities.stream().anyMatch(original -> isCopy(each, original)));
+    }
+
+    /** Local damage leaves the signature, or else the serial number and the validity. */
+    private static boolean isCopy(X509Certificate one, X509Certificate other) {
+        return Arrays.equals(one.getSignature(), other.getSignature())
+                || (one.getSerialNumber().equals(other.getSerialNumber())
+                        && one.getNotAfter()
+                                .toInstant()
+                                .equals(other.getNotAfter().toInstant()));
     }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Certificates implements ServerComponent, ServingNames {
     private final Settings settings;
+    private final ServerCertificates certificates;
     private final Store store;
     private final TokenRotation token;
     private final CaRotation authorities;
@@ -74,6 +75,7 @@ public final class Certificates implements ServerComponent, ServingNames {
             Listener listener) {
         InstantSource clock = environment.clock();
         this.settings = settings;
+        this.certificates = environment.certificates();
         this.store = environment.store();
         this.token = token;
         this.authorities = new CaRotation(settings.serverDirectory(), store, token::password, clock);
@@ -120,9 +122,10 @@ public final class Certificates implements ServerComponent, ServingNames {
     @Override
     public void start() {
         publication.start();
-        parts.started(
-                "bootstrap data",
-                new BootstrapDataWriter(store, new BootstrapFiles(settings.serverDirectory()), token::password));
+        certificates.awaitServiceAccountKeys();
+        var files = new BootstrapFiles(settings.serverDirectory());
+        files.backUp();
+        parts.started("bootstrap data", new BootstrapDataWriter(store, files, token::password));
         parts.started("correction of a numeric token", NumericTokenCorrection.start(token, settings.token()));
         parts.started("CA rotation", authorities).start();
         parts.started("certificate renewal", renewal).start();

@@ -1,10 +1,7 @@
 package io.kvorum.certificates;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.model.Sha256;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.kvorum.pki.BackedUpFile;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -13,10 +10,10 @@ import java.util.List;
  * server restarts months after a rotation.
  */
 final class FormerTokens {
-    private final Path file;
+    private final BackedUpFile file;
 
     FormerTokens(Path serverDirectory) {
-        this.file = serverDirectory.resolve("former-tokens");
+        this.file = new BackedUpFile(serverDirectory.resolve("former-tokens"), "rw-------");
     }
 
     boolean contains(String password) {
@@ -25,19 +22,11 @@ final class FormerTokens {
 
     void add(String password) {
         if (!contains(password)) {
-            AtomicFile.write(file, String.join("\n", hashes()) + "\n" + Sha256.hex(password) + "\n", "rw-------");
+            file.write(String.join("\n", hashes()) + "\n" + Sha256.hex(password) + "\n");
         }
     }
 
     private List<String> hashes() {
-        try {
-            return Files.exists(file)
-                    ? Files.readAllLines(file).stream()
-                            .filter(line -> !line.isBlank())
-                            .toList()
-                    : List.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file, e);
-        }
+        return file.read().orElse("").lines().filter(line -> !line.isBlank()).toList();
     }
 }

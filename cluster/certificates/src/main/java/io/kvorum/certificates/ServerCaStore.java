@@ -1,5 +1,6 @@
 package io.kvorum.certificates;
 
+import io.kvorum.model.OperatorError;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.supervisor.BootstrapFiles;
 import java.io.IOException;
@@ -34,6 +35,22 @@ public final class ServerCaStore {
             Files.deleteIfExists(files.certificateFile());
             Files.deleteIfExists(files.keyFile());
             afterStep.run();
+        }
+    }
+
+    /**
+     * Repairs the CAs of an existing cluster.
+     *
+     * @throws OperatorError if they are lost, because nodes would not trust new ones
+     */
+    public static void repair(Path serverDirectory) {
+        new BootstrapFiles(serverDirectory).repair();
+        for (String name : List.of("tls/server-ca.crt", "tls/client-ca.crt")) {
+            if (!Files.exists(serverDirectory.resolve(name))) {
+                throw new OperatorError(
+                        "%s is missing; copy the CAs and service.key in server/tls from another server, or restore a snapshot"
+                                .formatted(serverDirectory.resolve(name)));
+            }
         }
     }
 

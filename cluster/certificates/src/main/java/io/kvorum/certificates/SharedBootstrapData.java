@@ -2,6 +2,7 @@ package io.kvorum.certificates;
 
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.BootstrapData;
 import io.kvorum.secretsencryption.EncryptionFiles;
 import io.kvorum.store.Consistency;
@@ -54,7 +55,7 @@ public final class SharedBootstrapData {
             return false;
         }
         List<String> passwords = new ArrayList<>();
-        Optional<String> onDisk = passwordOnDisk();
+        Optional<String> onDisk = ServerTokenFile.read(serverDirectory).map(ServerToken::password);
         onDisk.ifPresent(passwords::add);
         if (given != null) {
             passwords.add(ServerToken.parse(given).password());
@@ -65,7 +66,7 @@ public final class SharedBootstrapData {
                 take(found.get().document().toString().getBytes(StandardCharsets.UTF_8), now);
                 if (onDisk.isPresent() && !onDisk.get().equals(password)) {
                     // the token was rotated while this server was down; startup writes the given one
-                    delete(serverDirectory.resolve("token"));
+                    ServerTokenFile.in(serverDirectory).delete();
                 }
                 return true;
             }
@@ -78,28 +79,9 @@ public final class SharedBootstrapData {
                                 + "(--token or K3S_TOKEN; see server/token on its servers)");
     }
 
-    private Optional<String> passwordOnDisk() {
-        Path file = serverDirectory.resolve("token");
-        try {
-            String text = Files.exists(file) ? Files.readString(file) : "";
-            return text.isBlank()
-                    ? Optional.empty()
-                    : Optional.of(ServerToken.parse(text).password());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file, e);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + file, e);
-        }
-    }
-
     private void take(byte[] document, Instant now) {
         try {
+            new BootstrapFiles(serverDirectory).repair();
             boolean isNew = !Files.exists(serverDirectory.resolve("tls/server-ca.crt"));
             if (isNew) {
                 new BootstrapFiles(serverDirectory).write(document);

@@ -1,6 +1,8 @@
 package io.kvorum.certificates;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
+import io.kvorum.pki.BackedUpFile;
 import io.kvorum.secretsencryption.BootstrapData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -51,10 +55,10 @@ public final class StagedCaRotation {
      */
     static boolean keep(Path serverDirectory, byte[] document) throws IOException {
         String rotation = rotationOf(document);
-        Path staged = staged(serverDirectory);
+        BackedUpFile staged = staged(serverDirectory);
         boolean isKnown = rotation.isEmpty()
                 || rotation.equals(read(taken(serverDirectory)))
-                || (Files.exists(staged) && rotation.equals(rotationOf(Files.readAllBytes(staged))));
+                || documentIn(staged).map(StagedCaRotation::rotationOf).equals(Optional.of(rotation));
         if (isKnown) {
             return false;
         }
@@ -62,7 +66,7 @@ public final class StagedCaRotation {
             AtomicFile.write(taken(serverDirectory), rotation + "\n", "rw-------");
             return false;
         }
-        AtomicFile.write(staged, new String(document, StandardCharsets.UTF_8), "rw-------");
+        staged.write(new String(document, StandardCharsets.UTF_8));
         return true;
     }
 
@@ -84,31 +88,44 @@ public final class StagedCaRotation {
         return wanted.isEmpty() || wanted.equals(present);
     }
 
-    private static Path staged(Path serverDirectory) {
-        return serverDirectory.resolve("authorities-next.json");
+    /** A deleted file is staged again from the datastore; an earlier release deletes it without its backup. */
+    private static BackedUpFile staged(Path serverDirectory) {
+        return new BackedUpFile(serverDirectory.resolve("authorities-next.json"), "rw-------").acceptDeletion();
+    }
+
+    /** Returns the staged document; empty if there is none, or if it is damaged and must be staged again. */
+    private static Optional<byte[]> documentIn(BackedUpFile staged) {
+        try {
+            return staged.read()
+                    .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                    .filter(document -> !rotationOf(document).isEmpty());
+        } catch (JacksonException damaged) {
+            return Optional.empty();
+        }
     }
 
     private static Path taken(Path serverDirectory) {
         return serverDirectory.resolve("tls/rotation");
     }
 
-    private static String read(Path file) throws IOException {
-        return Files.exists(file) ? Files.readString(file).strip() : "";
+    private static String read(Path file) {
+        return FileDamage.text(FileDamage.read(file)).orElse("").strip();
     }
 
     /** Replaces the current CAs with the staged ones. Startup then reissues the certificates. */
     public static void takeOver(Path serverDirectory, Path agentDirectory, Instant now) {
-        Path staged = staged(serverDirectory);
-        if (!Files.exists(staged)) {
+        BackedUpFile staged = staged(serverDirectory);
+        Optional<byte[]> found = documentIn(staged);
+        if (found.isEmpty()) {
             return;
         }
         try {
-            byte[] document = Files.readAllBytes(staged);
+            byte[] document = found.get();
             // the secrets encryption keys are synced separately, and may have changed since staging
             ServerCaStore.replace(
                     serverDirectory, agentDirectory, BootstrapData.withoutEncryption(document), now, () -> {});
             AtomicFile.write(taken(serverDirectory), rotationOf(document) + "\n", "rw-------");
-            Files.delete(staged);
+            staged.delete();
             LOG.atWarn().log("applied the cluster's new CA certificates");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot apply the cluster's new CA certificates", e);

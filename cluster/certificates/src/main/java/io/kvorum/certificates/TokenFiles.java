@@ -1,12 +1,13 @@
 package io.kvorum.certificates;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.SecretFile;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class TokenFiles {
         if (wanted != null && wanted.caHash() != null && !isPinned(wanted.caHash(), serverCaPem)) {
             throw new OperatorError("the token's CA hash belongs to another cluster; this server's CA hash is " + hash);
         }
-        ServerToken present = present(file, wanted != null);
+        ServerToken present = present(serverDirectory, wanted);
         if (present != null && wanted != null && !isSame(present, wanted)) {
             if (!new FormerTokens(serverDirectory).contains(wanted.password())) {
                 throw new OperatorError(
@@ -47,10 +48,12 @@ public final class TokenFiles {
         String password =
                 present != null ? present.password() : wanted != null ? wanted.password() : ServerToken.newPassword();
         var token = new ServerToken(hash, "server", password);
-        if (present == null || !token.equals(present)) {
-            AtomicFile.write(file, token.secureForm() + "\n", "rw-------");
+        if (token.equals(present)) {
+            ServerTokenFile.in(serverDirectory).repair();
+        } else {
+            ServerTokenFile.write(serverDirectory, token);
         }
-        link(serverDirectory.resolve("node-token"), file);
+        linkToToken(serverDirectory.resolve("node-token"));
         return token;
     }
 
@@ -61,20 +64,12 @@ public final class TokenFiles {
      */
     public static void showForAgents(Path serverDirectory, @Nullable String given, ServerToken token) {
         Path file = serverDirectory.resolve("agent-token");
-        try {
-            if (given == null) {
-                if (!Files.isSymbolicLink(file)) {
-                    Files.deleteIfExists(file);
-                }
-                link(file, serverDirectory.resolve("token"));
-            } else {
-                Files.deleteIfExists(file); // remove the link, or the write would overwrite the server token
-                var own = new ServerToken(
-                        token.caHash(), "node", ServerToken.parse(given).password());
-                AtomicFile.write(file, own.secureForm() + "\n", "rw-------");
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + file, e);
+        if (given == null) {
+            linkToToken(file);
+        } else {
+            var own = new ServerToken(
+                    token.caHash(), "node", ServerToken.parse(given).password());
+            AtomicFile.write(file, own.secureForm() + "\n", "rw-------");
         }
     }
 
@@ -96,34 +91,43 @@ public final class TokenFiles {
                         .anyMatch(one -> hash.equalsIgnoreCase(ServerToken.hash(Pem.encode(List.of(one)))));
     }
 
-    /** @param isGiven true if the token is configured, so that a file emptied by a power failure can be rewritten */
-    private static @Nullable ServerToken present(Path file, boolean isGiven) {
-        try {
-            if (!Files.exists(file)) {
-                return null;
-            }
-            SecretFile.rejectIfReadableByOthers(file);
-            String text = Files.readString(file);
-            if (!text.isBlank()) {
-                return ServerToken.parse(text);
-            }
-            if (isGiven) {
-                return null;
-            }
-            throw new OperatorError(
-                    "%s is empty; write the cluster's token into it, or start with --token".formatted(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file, e);
+    /** Returns the stored token; null if there is none, or if the file was deleted in favour of a newly configured token. */
+    private static @Nullable ServerToken present(Path serverDirectory, @Nullable ServerToken wanted) {
+        Path file = serverDirectory.resolve("token");
+        if (!Files.exists(file)) {
+            return ServerTokenFile.read(serverDirectory)
+                    .filter(backup -> wanted == null
+                            || isSame(backup, wanted)
+                            || new FormerTokens(serverDirectory).contains(wanted.password()))
+                    .orElse(null);
         }
+        SecretFile.rejectIfReadableByOthers(file);
+        if (wanted == null) {
+            return require(serverDirectory);
+        }
+        // The configuration confirms an edit that resembles damage.
+        boolean isConfirmed = FileDamage.text(FileDamage.read(file))
+                .filter(text -> text.strip().endsWith("::server:" + wanted.password()))
+                .isPresent();
+        return ServerTokenFile.read(serverDirectory)
+                .filter(stored -> !isConfirmed || isSame(stored, wanted))
+                .orElse(null);
     }
 
-    private static void link(Path link, Path target) {
+    /** @throws OperatorError if neither the token file nor its backup has a token */
+    public static ServerToken require(Path serverDirectory) {
+        return ServerTokenFile.read(serverDirectory)
+                .orElseThrow(() -> new OperatorError(
+                        "%s is missing or damaged; write the cluster's token into it, or start with --token"
+                                .formatted(serverDirectory.resolve("token"))));
+    }
+
+    /** The link is relative, so that the data directory can be moved. The server itself does not read it. */
+    private static void linkToToken(Path link) {
         try {
-            if (!Files.exists(link)) {
-                Files.createSymbolicLink(link, target);
-            }
+            AtomicFile.link(link, Path.of("token"));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot link " + link, e);
+            LOG.atWarn().addKeyValue("link", link).setCause(e).log("failed to link the server token");
         }
     }
 }

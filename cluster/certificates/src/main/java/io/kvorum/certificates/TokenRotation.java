@@ -1,6 +1,5 @@
 package io.kvorum.certificates;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.membership.SupervisorClient;
@@ -11,6 +10,7 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.BootstrapData;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
@@ -158,7 +158,7 @@ public final class TokenRotation implements Endpoint {
         if (!fresh.hasPassword(token.password())) {
             new FormerTokens(serverDirectory).add(token.password());
         }
-        AtomicFile.write(serverDirectory.resolve("token"), fresh.secureForm() + "\n", "rw-------");
+        ServerTokenFile.write(serverDirectory, fresh);
         token = fresh;
         LOG.atInfo().log("the server token was rotated");
     }

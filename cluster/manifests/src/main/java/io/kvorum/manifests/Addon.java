@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param checksum the checksum of the last applied content; empty if never applied
  * @param kinds the kinds of the applied objects, such as {@code apps/v1, Kind=Deployment}
  * @param fileChanged the time at which the last applied file arrived on its server; null if K3s applied it
+ * @param completeLength the length of the last applied text if it ended with a newline; otherwise zero
  * @param uid null until the object is created
  */
 record Addon(
@@ -27,6 +28,7 @@ record Addon(
         String checksum,
         List<String> kinds,
         @Nullable Instant fileChanged,
+        int completeLength,
         @Nullable String uid) {
     static final String VERSION = "k3s.cattle.io/v1";
     static final String KIND = "Addon";
@@ -34,6 +36,7 @@ record Addon(
 
     private static final String KINDS = "addon.k3s.cattle.io/gvks";
     private static final String FILE_CHANGED = "kvorum.io/file-changed";
+    private static final String FILE_LENGTH = "kvorum.io/file-length";
 
     Addon {
         kinds = List.copyOf(kinds);
@@ -50,6 +53,7 @@ record Addon(
                         .filter(kind -> !kind.isBlank())
                         .toList(),
                 instant(annotations.path(FILE_CHANGED).asString("")),
+                annotations.path(FILE_LENGTH).asInt(0),
                 metadata.path("uid").asString(""));
     }
 
@@ -66,6 +70,12 @@ record Addon(
         return source.isEmpty() || belowManifests(source).equals(belowManifests(file.toString()));
     }
 
+    /** Returns true if the file became shorter and lost its final newline. Unlike JSON, truncated YAML is often valid. */
+    boolean isTruncated(ManifestFile file) {
+        String text = file.text();
+        return text.length() < completeLength && !text.endsWith("\n") && !text.isBlank() && !text.startsWith("{");
+    }
+
     private static String belowManifests(String path) {
         return path.substring(path.lastIndexOf("/manifests/") + 1);
     }
@@ -78,6 +88,7 @@ record Addon(
                 file.checksum(),
                 List.copyOf(new TreeSet<>(ofKinds)),
                 file.changed(),
+                file.text().endsWith("\n") ? file.text().length() : 0,
                 uid);
     }
 
@@ -91,6 +102,7 @@ record Addon(
         if (fileChanged != null) {
             annotations.put(FILE_CHANGED, fileChanged.toString());
         }
+        annotations.put(FILE_LENGTH, Integer.toString(completeLength));
         object.putObject("spec").put("source", source).put("checksum", checksum);
         return object;
     }

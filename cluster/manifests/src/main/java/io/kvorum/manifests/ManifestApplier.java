@@ -61,10 +61,14 @@ final class ManifestApplier {
     }
 
     private Addon first(String name, Path file) throws IOException {
-        return addons.write(new Addon(name, file.toString(), "", List.of(), null, null));
+        return addons.write(new Addon(name, file.toString(), "", List.of(), null, 0, null));
     }
 
     private boolean apply(ManifestFile file, Addon addon) throws IOException {
+        if (addon.isTruncated(file)) {
+            throw new IOException(
+                    "the file seems to be truncated; restore it, or end it with a newline if it is complete");
+        }
         List<ObjectNode> objects = ManifestObjects.of(file.text());
         var paths = new ApiPaths(cluster);
         var set = new ObjectSet(addon.name(), cluster);
@@ -93,7 +97,7 @@ final class ManifestApplier {
         if (addon.isOf(file.path()) && !file.text().isBlank() && !deleteOthers(addon, kept)) {
             return false;
         }
-        Addon applied = addons.write(addon.applied(file, kinds));
+        Addon applied = addons.write(addon.applied(file, file.text().isBlank() ? addon.kinds() : kinds));
         LOG.atInfo()
                 .addKeyValue("file", file.path())
                 .addKeyValue("objects", objects.size())
@@ -128,7 +132,13 @@ final class ManifestApplier {
         Set<String> all = new TreeSet<>(addon.kinds());
         if (all.addAll(kinds)) {
             addons.write(new Addon(
-                    addon.name(), addon.source(), addon.checksum(), List.copyOf(all), addon.fileChanged(), null));
+                    addon.name(),
+                    addon.source(),
+                    addon.checksum(),
+                    List.copyOf(all),
+                    addon.fileChanged(),
+                    addon.completeLength(),
+                    null));
         }
     }
 

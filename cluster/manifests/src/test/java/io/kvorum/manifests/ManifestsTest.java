@@ -351,7 +351,7 @@ class ManifestsTest {
 
     @Test
     void anAddonWithAnUnusableSourceDoesNotBlockOtherManifests() throws IOException {
-        cluster.objects.put(ADDON.formatted("odd"), new Addon("odd", "/", "", List.of(), null, null).toObject());
+        cluster.objects.put(ADDON.formatted("odd"), new Addon("odd", "/", "", List.of(), null, 0, null).toObject());
         write("shop.yaml", settings("a", "1"));
 
         start();
@@ -482,5 +482,22 @@ class ManifestsTest {
             ObjectNode object = objects.get(SETTINGS.formatted("default", name));
             return object == null ? "" : object.path("data").path("value").asString("");
         }
+    }
+
+    @Test
+    void aTruncatedOrZeroedFileChangesNothing() throws IOException {
+        String first = settings("a", "1") + "# the second object";
+        write("shop.yaml", first + "\n---\n" + settings("b", "1"));
+        start();
+        await(() -> told.contains("applied shop"));
+
+        write("shop.yaml", first);
+        await(() -> told.size() >= 2);
+        write("shop.yaml", first + "\n" + "\0".repeat(500));
+        await(() -> told.size() >= 3);
+        assertThat(cluster.value("b")).isEqualTo("1");
+
+        write("shop.yaml", first + "\n");
+        await(() -> cluster.value("b").isEmpty());
     }
 }

@@ -64,6 +64,11 @@ public record BootstrapData(Key key, Revision modified, ObjectNode document) {
         return content(document, CONFIGURATION);
     }
 
+    /** The content of {@code cred/encryption-state.json} in the data. */
+    Optional<String> encryptionMark() {
+        return content(document, MARK);
+    }
+
     void setEncryption(EncryptionState state, String now) {
         set(CONFIGURATION, state.text(), now);
         set(MARK, state.mark(), now);

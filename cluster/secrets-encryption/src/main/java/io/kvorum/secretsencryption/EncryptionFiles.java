@@ -1,6 +1,7 @@
 package io.kvorum.secretsencryption;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
 import java.io.IOException;
@@ -67,6 +68,19 @@ public final class EncryptionFiles {
         }
     }
 
+    /** Restores the files that are missing or damaged from the datastore's copy. */
+    void repair(BootstrapData stored) {
+        stored.encryption().ifPresent(text -> repair(configuration, text));
+        stored.encryptionMark().ifPresent(text -> repair(mark, text));
+    }
+
+    private static void repair(Path file, String original) {
+        if (FileDamage.isDamagedCopy(FileDamage.read(file), original)) {
+            AtomicFile.write(file, original, "rw-------");
+            LOG.atWarn().addKeyValue("file", file).log("restored a missing or damaged file from the datastore");
+        }
+    }
+
     static EncryptionConfiguration.Provider provider(String word) {
         return EncryptionConfiguration.Provider.ofWord(word)
                 .orElseThrow(() -> new OperatorError(
@@ -99,8 +113,8 @@ public final class EncryptionFiles {
      */
     public void keepOnlyIfIn(byte[] document) throws IOException {
         if (BootstrapData.encryptionIn(document).isEmpty()) {
-            Files.deleteIfExists(configuration);
-            Files.deleteIfExists(mark);
+            AtomicFile.delete(configuration);
+            AtomicFile.delete(mark);
         }
     }
 }

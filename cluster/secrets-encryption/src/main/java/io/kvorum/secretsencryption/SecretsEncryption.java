@@ -3,6 +3,7 @@ package io.kvorum.secretsencryption;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.model.OperatorError;
 import io.kvorum.registry.request.ValueEncryption;
+import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
@@ -36,13 +37,13 @@ public final class SecretsEncryption implements ServerComponent {
         this.endpoint = new EncryptionEndpoint(secrets, servers, changes);
     }
 
-    /** The keys on this server's disk, read before the store is open. */
+    /** The keys on this server's disk. */
     public static final class OnDisk {
         private final EncryptionFiles files;
-        private final EncryptionState state;
+        private final Supplier<EncryptionState> state;
         private final Optional<String> wanted;
 
-        private OnDisk(EncryptionFiles files, EncryptionState state, Optional<String> wanted) {
+        private OnDisk(EncryptionFiles files, Supplier<EncryptionState> state, Optional<String> wanted) {
             this.files = files;
             this.state = state;
             this.wanted = wanted;
@@ -50,7 +51,7 @@ public final class SecretsEncryption implements ServerComponent {
     }
 
     /**
-     * Reads the keys on disk. A new cluster with encryption enabled generates them.
+     * Generates the keys of a new cluster with encryption enabled. Existing keys are read by {@link #start}, which can repair them.
      *
      * @param wanted aescbc or secretbox; empty for none
      * @param isNewCluster true if nothing was ever stored
@@ -58,7 +59,11 @@ public final class SecretsEncryption implements ServerComponent {
      */
     public static OnDisk read(Path serverDirectory, Optional<String> wanted, boolean isNewCluster) {
         var files = new EncryptionFiles(serverDirectory);
-        return new OnDisk(files, files.open(wanted.orElse(null), isNewCluster, new SecureRandom()), wanted);
+        if (!isNewCluster) {
+            return new OnDisk(files, () -> files.open(wanted.orElse(null), false, new SecureRandom()), wanted);
+        }
+        EncryptionState first = files.open(wanted.orElse(null), true, new SecureRandom());
+        return new OnDisk(files, () -> first, wanted);
     }
 
     /**
@@ -78,7 +83,8 @@ public final class SecretsEncryption implements ServerComponent {
             String node,
             InstantSource clock) {
         var random = new SecureRandom();
-        var secrets = new SecretsAtRest(store, disk.files, disk.state, password, clock, random);
+        BootstrapData.read(store, password.get(), Consistency.SERIALIZABLE).ifPresent(disk.files::repair);
+        var secrets = new SecretsAtRest(store, disk.files, disk.state.get(), password, clock, random);
         secrets.catchUp();
         var servers = new ServerKeyReports(store, secrets, new ServerKeyReports.Self(self, node), members);
         var changes = new KeyRotation(

@@ -1,9 +1,9 @@
 package io.kvorum.server.host;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
+import io.kvorum.pki.BackedUpFile;
 import io.kvorum.server.config.HostInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,16 +56,18 @@ public final class LocalHost {
     /** Returns the node ID. Uses the same file as K3s, so that a host keeps its ID and therefore its node name. */
     static String nodeId(Path file, RandomGenerator random) {
         try {
-            String present = Files.exists(file) ? Files.readString(file).strip() : "";
+            // Administrators delete the file to give a cloned host its own name.
+            BackedUpFile stored = new BackedUpFile(file, "rw-------").acceptDeletion();
+            String present = stored.repair().orElse("").strip();
             if (!present.isEmpty()) {
                 return present;
             }
             byte[] id = new byte[NODE_ID_BYTES];
             random.nextBytes(id);
             String text = HexFormat.of().formatHex(id);
-            AtomicFile.write(file.toAbsolutePath(), text + "\n", "rw-------");
+            stored.write(text + "\n");
             return text;
-        } catch (IOException | UncheckedIOException e) {
+        } catch (UncheckedIOException e) {
             throw new OperatorError(
                     "cannot store the node ID in %s (%s); start without --with-node-id".formatted(file, e), e);
         }

@@ -1,5 +1,6 @@
 package io.kvorum.server.node;
 
+import io.kvorum.files.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -96,7 +97,7 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
         lines.addAll(PUBLIC_SERVERS);
         try {
             Files.createDirectories(substitute.getParent());
-            Files.write(substitute, lines);
+            AtomicFile.write(substitute, String.join("\n", lines) + "\n", "rw-r--r--");
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot write " + substitute, failure);
         }

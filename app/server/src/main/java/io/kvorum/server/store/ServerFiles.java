@@ -1,12 +1,15 @@
 package io.kvorum.server.store;
 
+import io.kvorum.certificates.ServerCaStore;
 import io.kvorum.certificates.TokenFiles;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.ClockCheck;
+import io.kvorum.supervisor.BootstrapFiles;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -24,11 +27,21 @@ public record ServerFiles(
         ServerCertificates.Names names) {
     private static final Duration CLOCK_TIMEOUT = Duration.ofMinutes(5);
     /**
-     * Reads the existing files and creates the missing ones. The service account key may still be generated in the background.
+     * Reads the existing files, repairs the damaged ones and creates the missing ones. The service account key may still be generated in
+     * the background.
      *
      * @param isNewCluster true if the datastore has never been written to
      */
     static ServerFiles ensure(ServerConfig config, MemberIdentity member, boolean isNewCluster, InstantSource clock) {
+        if (isNewCluster) { // credentials that were deleted with the previous cluster must not return
+            new BootstrapFiles(config.serverDirectory()).discardBackup();
+            ServerTokenFile.in(config.serverDirectory()).acceptDeletion();
+        } else {
+            if (config.tokens().token() == null) {
+                TokenFiles.require(config.serverDirectory());
+            }
+            ServerCaStore.repair(config.serverDirectory());
+        }
         if (!Files.exists(config.serverDirectory().resolve("tls/server-ca.crt"))) {
             ClockCheck.await(clock, CLOCK_TIMEOUT);
         }

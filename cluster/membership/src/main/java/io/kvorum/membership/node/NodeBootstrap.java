@@ -1,8 +1,8 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.membership.SupervisorClient;
 import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.pki.BackedUpFile;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.ClusterCaTrustManager;
@@ -95,6 +95,9 @@ public final class NodeBootstrap {
 
     /** @throws JoinRejected if a server rejects the node permanently */
     public NodeCredentials credentials() throws InterruptedException {
+        NodePassword.repair(
+                node.passwordFile(),
+                Files.exists(node.directory().resolve(kubelet().file() + ".crt")));
         try (SupervisorClient client = client(null)) {
             List<X509Certificate> clientAuthorities = clientAuthorities(client);
             X509Certificate clients = clientAuthorities.getFirst();
@@ -126,7 +129,7 @@ public final class NodeBootstrap {
         }
         String pem =
                 new JoinRetry(closing).until("the client CA", () -> client.text(PAGES + "client-ca.crt", withToken()));
-        AtomicFile.write(file, pem, "rw-r--r--");
+        CertificateFile.write(file, pem);
         return Pem.certificates(file);
     }
 
@@ -236,7 +239,7 @@ public final class NodeBootstrap {
             String document = new JoinRetry(closing)
                     .until("the cluster's settings", () -> client.text(PAGES + "config", withToken()));
             ClusterSettings settings = ClusterSettings.parse(document);
-            AtomicFile.write(node.settings(), document, "rw-------");
+            settingsFile(node).write(document);
             return settings;
         }
     }
@@ -245,7 +248,7 @@ public final class NodeBootstrap {
         try {
             String document = client.text(PAGES + "config", Map.of());
             ClusterSettings settings = ClusterSettings.parse(document);
-            AtomicFile.write(node.settings(), document, "rw-------");
+            cache(document);
             return settings;
         } catch (IOException | SupervisorRejected | IllegalArgumentException notNow) {
             LOG.atWarn()
@@ -255,14 +258,23 @@ public final class NodeBootstrap {
         }
     }
 
+    /** A full disk must not prevent a start. */
+    private void cache(String document) {
+        try {
+            settingsFile(node).write(document);
+        } catch (UncheckedIOException e) {
+            LOG.atWarn().addKeyValue("file", node.settings()).setCause(e).log("failed to save the cluster settings");
+        }
+    }
+
+    private static BackedUpFile settingsFile(JoiningNode node) {
+        return new BackedUpFile(node.settings(), "rw-------");
+    }
+
     /** The cached settings; empty on a node that has never joined. */
     public static Optional<ClusterSettings> lastSettings(JoiningNode node) {
         try {
-            return Files.exists(node.settings())
-                    ? Optional.of(ClusterSettings.parse(Files.readString(node.settings())))
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + node.settings(), e);
+            return settingsFile(node).read().map(ClusterSettings::parse);
         } catch (IllegalArgumentException damaged) {
             return Optional.empty();
         }

@@ -1,9 +1,9 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.model.SubjectName;
 import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.Identity;
+import io.kvorum.pki.KeyPairFiles;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.Trust;
@@ -36,6 +36,7 @@ final class NodeCertificateFiles {
 
     /** Returns the identity on disk if its certificate is signed by this CA, has these names and has not expired. */
     Optional<Identity> present(X509Certificate authority, String commonName, List<String> names, Instant now) {
+        new KeyPairFiles(certificateFile, keyFile).completeWrite();
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {
             return Optional.empty();
         }
@@ -44,7 +45,7 @@ final class NodeCertificateFiles {
             List<X509Certificate> chain = Pem.certificates(certificateFile);
             X509Certificate leaf = chain.getFirst();
             boolean isOurs = leaf.getPublicKey().equals(keys.getPublic())
-                    && Trust.isSignedBy(leaf, authority)
+                    && Trust.isIntact(chain, List.of(authority))
                     && isNamed(leaf, commonName)
                     && holds(leaf, names)
                     && now.isBefore(leaf.getNotAfter().toInstant());
@@ -84,9 +85,7 @@ final class NodeCertificateFiles {
         return now.plus(RENEW_BEFORE_END).isAfter(end);
     }
 
-    /** Writes the key first: a certificate without its key is useless, but a key without a certificate is simply replaced. */
     void write(Identity identity) {
-        AtomicFile.write(keyFile, Pem.encode(identity.key()), "rw-------");
-        AtomicFile.write(certificateFile, Pem.encode(identity.chain()), "rw-r--r--");
+        new KeyPairFiles(certificateFile, keyFile).write(identity.key(), identity.chain());
     }
 }

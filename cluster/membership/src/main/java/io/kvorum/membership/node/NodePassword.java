@@ -1,9 +1,6 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.files.AtomicFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.kvorum.pki.BackedUpFile;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -14,22 +11,26 @@ public final class NodePassword {
 
     private NodePassword() {}
 
+    /** @param hasJoined false if the node has no certificate either, so that a missing password was deleted to get a new identity */
+    static void repair(Path file, boolean hasJoined) {
+        BackedUpFile stored = backedUp(file);
+        (hasJoined ? stored : stored.acceptDeletion()).repair();
+    }
+
+    private static BackedUpFile backedUp(Path file) {
+        return new BackedUpFile(file, "rw-------");
+    }
+
     /** Reads the password, or generates it. */
     public static String ensure(Path file) {
-        try {
-            if (Files.exists(file)) {
-                String present = Files.readString(file).strip();
-                if (!present.isEmpty()) {
-                    return present;
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the node's password " + file, e);
-        }
+        return backedUp(file).repair().map(String::strip).orElseGet(() -> generate(file));
+    }
+
+    private static String generate(Path file) {
         byte[] random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
         String fresh = HexFormat.of().formatHex(random);
-        AtomicFile.write(file, fresh + "\n", "rw-------");
+        backedUp(file).write(fresh + "\n");
         return fresh;
     }
 }

@@ -39,6 +39,7 @@ public final class OwnNodePassword implements AutoCloseable {
 
     private static void register(Path file, NodePasswords passwords, String nodeName, Runnable revokeAgent)
             throws IOException {
+        NodePassword.repair(file, false); // a server can register a new password
         String password = NodePassword.ensure(file);
         if (!passwords.admits(nodeName, password)) {
             if (!passwords.joinToken(nodeName).orElse("").isEmpty()) {

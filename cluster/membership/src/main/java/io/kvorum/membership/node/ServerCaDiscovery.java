@@ -1,6 +1,5 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.membership.SupervisorClient;
 import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Pem;
@@ -55,7 +54,7 @@ public final class ServerCaDiscovery {
                                     + "check --server and --token")
                             .formatted(node.server(), token.caHash(), hash));
         }
-        AtomicFile.write(node.serverCa(), pem, "rw-r--r--");
+        CertificateFile.write(node.serverCa(), pem);
         return Pem.certificatesIn(pem);
     }
 

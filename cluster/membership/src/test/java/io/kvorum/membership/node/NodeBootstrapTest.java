@@ -102,6 +102,8 @@ class NodeBootstrapTest {
         enrolment(server.token()).credentials();
         var authority = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
         authority.find();
+        Files.delete(directory.resolve("agent/client-ca.crt.backup"));
+        Files.delete(directory.resolve("agent/server-ca.crt.backup"));
         Files.writeString(directory.resolve("agent/client-ca.crt"), "");
         Files.writeString(directory.resolve("agent/server-ca.crt"), "-----BEGIN CERTIFICATE-----\n");
 
@@ -278,5 +280,39 @@ class NodeBootstrapTest {
     private NodeBootstrap bootstrapAt(String address) {
         return new NodeBootstrap(
                 node(address), server.token(), server.serverCa().chain(), NOBODY, clock, closing);
+    }
+
+    @Test
+    void truncatedPasswordAndCasAreRestoredWithoutAServer() throws Exception {
+        enrolment(server.token()).credentials();
+        var discovery = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
+        discovery.find();
+        server.asked();
+        for (String name : List.of("password", "agent/client-ca.crt", "agent/server-ca.crt")) {
+            String text = Files.readString(directory.resolve(name));
+            Files.writeString(directory.resolve(name), text.substring(0, text.length() / 2));
+
+            discovery.find();
+            enrolment(server.token()).credentials();
+
+            assertThat(directory.resolve(name)).hasContent(text);
+        }
+        assertThat(server.asked()).isEmpty();
+    }
+
+    @Test
+    void deletedPasswordIsRestoredUnlessTheCertificateIsDeletedToo() throws Exception {
+        enrolment(server.token()).credentials();
+        Path file = directory.resolve("password");
+        String password = Files.readString(file);
+
+        Files.delete(file);
+        enrolment(server.token()).credentials();
+        assertThat(file).hasContent(password);
+
+        Files.delete(file);
+        Files.delete(directory.resolve("agent/client-kubelet.crt"));
+        enrolment(server.token()).credentials();
+        assertThat(Files.readString(file)).isNotEqualTo(password);
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.kubelet.claims;
 
 import io.kvorum.files.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ record ClaimRecord(String namespace, String name, String uid, List<String> drive
                     .toList();
         } catch (NoSuchFileException none) {
             return List.of();
-        } catch (JacksonException malformed) {
+        } catch (JacksonException | CharacterCodingException malformed) {
             throw new IOException(
                     "%s cannot be read; delete it once no driver holds devices for the pod"
                             .formatted(pod.resolve(FILE)),

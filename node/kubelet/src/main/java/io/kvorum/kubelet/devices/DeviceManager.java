@@ -15,6 +15,7 @@ import io.kvorum.kubelet.plugin.WireMessage;
 import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -133,7 +134,10 @@ public final class DeviceManager implements AutoCloseable {
         try {
             Files.createDirectories(directory);
             if (Files.exists(resourcesFile())) {
-                resources.addAll(Files.readAllLines(resourcesFile()));
+                // A damaged line is dropped; its plugin registers again.
+                Files.readAllLines(resourcesFile(), StandardCharsets.ISO_8859_1).stream()
+                        .filter(line -> line.matches("[\\w.-]+/[\\w.-]+"))
+                        .forEach(resources::add);
             }
             removeSockets();
             listener = new OnDemandSocket(directory.resolve("kubelet.sock"), this::registration);

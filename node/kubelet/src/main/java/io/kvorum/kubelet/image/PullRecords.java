@@ -6,6 +6,7 @@ import io.kvorum.files.Directories;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -155,7 +156,8 @@ final class PullRecords {
 
     private static Optional<List<String>> read(Path file) {
         try {
-            return Optional.of(Files.readAllLines(file));
+            // Any bytes decode, so a damaged line only loses its grant.
+            return Optional.of(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.cri.ImageRecords;
+import io.kvorum.files.AtomicFile;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
@@ -12,7 +13,6 @@ import io.kvorum.kubelet.registry.RegistryHosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -112,7 +112,7 @@ public final class ImageMirror implements AutoCloseable {
     private static void tellContainerd(NodeIdentity self, NodePaths paths, RegistryHosts registries) {
         Path authorities = paths.agent().resolve("etc/containerd/mirror-ca.crt");
         try {
-            Files.writeString(authorities, self.serverAuthorities());
+            AtomicFile.write(authorities, self.serverAuthorities(), "rw-r--r--");
             registries
                     .withOwnMirror(new RegistryHosts.OwnMirror(
                             "https://127.0.0.1:" + PORT,

@@ -29,6 +29,7 @@ import io.kvorum.kubelet.volume.FileVariables;
 import io.kvorum.network.policy.PoliciesNotEnforced;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -243,7 +244,11 @@ final class PodActions {
                             addresses,
                             spec.hostname(),
                             spec.domainName(environment.config().network().clusterDomain()));
-            Files.writeString(file, text);
+            if (!Files.exists(file)
+                    || Files.size(file) != text.getBytes(StandardCharsets.UTF_8).length
+                    || !text.equals(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))) {
+                Files.writeString(file, text); // in place, because running containers have the file mounted
+            }
             Files.setAttribute(file, "unix:mode", 0644);
         } catch (IOException failure) {
             throw new SetupFailed("CreateContainerConfigError", "hosts file: " + failure);

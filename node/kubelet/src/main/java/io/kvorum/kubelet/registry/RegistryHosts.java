@@ -1,10 +1,14 @@
 package io.kvorum.kubelet.registry;
 
 import io.kvorum.cri.runtime.AuthConfig;
+import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.kubelet.registry.Registries.Access;
 import io.kvorum.kubelet.registry.Registries.Credentials;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +32,10 @@ public final class RegistryHosts {
     private static final String FILE = "hosts.toml";
     /** Without a server, containerd falls back to the registry in the image's name. This server allows no pulls. */
     private static final String NO_SERVER = "server = \"https://registry.invalid\"\ncapabilities = [\"push\"]\n";
+
+    /** The table of the embedded mirror, or the empty table that a file has without any mirror. */
+    private static final Pattern OWN_MIRROR =
+            Pattern.compile("\n\\[host]\n|\n\\[host\\..*\n.*\n  ca = .*/mirror-ca\\.crt\"]\n.*\n");
 
     private final Registries registries;
     private final Optional<OwnMirror> ownMirror;
@@ -87,8 +96,8 @@ public final class RegistryHosts {
         try (Stream<Path> present = Files.list(directory)) {
             for (Path each : present.toList()) {
                 Path file = each.resolve(FILE);
-                boolean isOurs =
-                        Files.isRegularFile(file) && Files.readString(file).startsWith(FIRST_LINE);
+                boolean isOurs = Files.isRegularFile(file)
+                        && Files.readString(file, StandardCharsets.ISO_8859_1).startsWith(FIRST_LINE);
                 if (isOurs && !wanted.containsKey(each.getFileName().toString())) {
                     Files.delete(file);
                     dropIfEmpty(each);
@@ -98,7 +107,23 @@ public final class RegistryHosts {
         for (Map.Entry<String, String> each : wanted.entrySet()) {
             Path file =
                     Files.createDirectories(directory.resolve(each.getKey())).resolve(FILE);
-            Files.writeString(file, each.getValue());
+            write(file, each.getValue());
+        }
+    }
+
+    /** Each start removes the embedded mirror and adds it again once it listens. A full disk must not make that fatal. */
+    private static void write(Path file, String text) {
+        try {
+            AtomicFile.write(file, text, "rw-r--r--");
+        } catch (UncheckedIOException e) {
+            String present = FileDamage.text(FileDamage.read(file)).orElse("");
+            if (!OWN_MIRROR
+                    .matcher(present)
+                    .replaceAll("")
+                    .equals(OWN_MIRROR.matcher(text).replaceAll(""))) {
+                throw e;
+            }
+            LOG.atWarn().addKeyValue("file", file).setCause(e).log("failed to update the embedded mirror's entry");
         }
     }
 

@@ -45,6 +45,7 @@ final class AtomicWriter {
         Path pointer = directory.resolve("..data");
         Optional<Path> before = dated(pointer);
         if (before.isPresent() && holds(before.get(), files)) {
+            linkMissingNames(files);
             return false;
         }
         Path fresh = directory.resolve(DATED.format(now));
@@ -132,6 +133,15 @@ final class AtomicWriter {
             Files.setAttribute(file, "unix:gid", group.get().intValue());
         }
         Files.setAttribute(file, "unix:mode", mode);
+    }
+
+    /** Completes a write that was interrupted after it switched {@code ..data}. */
+    private void linkMissingNames(SortedMap<String, FileContent> files) throws IOException {
+        for (String name : topNames(files)) {
+            if (Files.notExists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                Files.createSymbolicLink(directory.resolve(name), Path.of("..data", name));
+            }
+        }
     }
 
     private void linkNames(SortedMap<String, FileContent> files) throws IOException {

@@ -91,4 +91,13 @@ class AtomicWriterTest {
                     .containsExactlyInAnyOrder("..data", "..2026_03_01_12_00_30.000000000", "b");
         }
     }
+
+    @Test
+    void refreshRestoresAMissingLink() throws IOException {
+        Files.delete(volume.resolve("a"));
+
+        write(Map.of("a", "1"), NOW.plusSeconds(30));
+
+        assertThat(volume.resolve("a")).hasContent("1");
+    }
 }
