@@ -34,7 +34,7 @@ public final class LocalStorage implements AutoCloseable {
     /**
      * @param client authorized to call kubelets
      * @param directory the storage path of nodes that the ConfigMap does not list
-     * @param host the leading server, for events
+     * @param host the leading server's node
      */
     public LocalStorage(
             KubernetesClient client, Informers informers, String directory, String host, InstantSource clock) {
@@ -50,6 +50,7 @@ public final class LocalStorage implements AutoCloseable {
                 new ControlLoop("local-path-resizer", 1, new VolumeResizer(api, informers, directories, events)::grow);
         firstObjects = new ControlLoop("local-path-objects", 1, key -> {
             new LocalStorageSetup(api, paths).settle();
+            api.change(ConfigMap.class, StoragePaths.CONFIG, new MovedStoragePath(host, directory)::update);
             return Result.done();
         });
         informers.of(PersistentVolumeClaim.class).onChange((before, after) -> {

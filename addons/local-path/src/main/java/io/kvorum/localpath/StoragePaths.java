@@ -56,7 +56,7 @@ final class StoragePaths {
      */
     String of(String node, String volume, StorageClass storageClass) {
         JsonNode map = field(config(storageClass), "nodePathMap");
-        List<String> directories = paths(map, node).or(() -> paths(map, OTHER_NODES)).orElse(List.of(preset)).stream()
+        List<String> directories = ofNode(map, node).orElse(List.of(preset)).stream()
                 .map(StoragePaths::absolute)
                 .toList();
         if (directories.isEmpty()) {
@@ -142,6 +142,11 @@ final class StoragePaths {
                     "invalid storage path \"%s\"; use an absolute path in the ConfigMap %s".formatted(path, CONFIG));
         }
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    /** Returns the paths that a {@code nodePathMap} sets for the node. */
+    static Optional<List<String>> ofNode(JsonNode map, String node) {
+        return paths(map, node).or(() -> paths(map, OTHER_NODES));
     }
 
     private static Optional<List<String>> paths(JsonNode map, String node) {

@@ -125,7 +125,7 @@ public final class CaRotationClient {
         }
     }
 
-    private ServerToken token() throws IOException {
-        return ServerToken.parse(Files.readString(serverDirectory.resolve("token")));
+    private ServerToken token() {
+        return TokenFiles.require(serverDirectory);
     }
 }

@@ -17,9 +17,11 @@ import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.pki.Trust;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +35,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -259,8 +262,8 @@ public final class TokenClient implements AutoCloseable {
     /** The server token on this host. */
     public String currentToken() {
         try {
-            return Files.readString(serverDirectory.resolve("token")).strip();
-        } catch (IOException e) {
+            return ServerTokenFile.in(serverDirectory).read().orElseThrow().strip();
+        } catch (UncheckedIOException | NoSuchElementException e) {
             throw new OperatorError("cannot read %s".formatted(serverDirectory.resolve("token")), e);
         }
     }

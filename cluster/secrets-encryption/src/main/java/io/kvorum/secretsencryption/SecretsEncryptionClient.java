@@ -5,6 +5,7 @@ import io.kvorum.membership.SupervisorRejected;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
@@ -100,7 +101,8 @@ public final class SecretsEncryptionClient {
                             .formatted(file));
         }
         try {
-            String given = token == null ? Files.readString(file).strip() : token;
+            String given =
+                    token == null ? ServerTokenFile.in(serverDirectory).read().orElse("") : token;
             return SupervisorClient.connect(server, ServerToken.parse(given).as("server"));
         } catch (PkiException e) {
             throw new OperatorError("invalid token: " + e.getMessage(), e);
