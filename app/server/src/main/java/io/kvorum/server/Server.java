@@ -1,13 +1,9 @@
 package io.kvorum.server;
 
-import io.fabric8.kubernetes.api.model.ObjectReference;
-import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.apiserver.ApiServer;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
-import io.kvorum.certificates.CertificateRenewal;
 import io.kvorum.certificates.Certificates;
-import io.kvorum.certificates.ExpiryWarning;
 import io.kvorum.certificates.ServerNameRecords;
 import io.kvorum.certificates.StagedCaRotation;
 import io.kvorum.certificates.TokenRotation;
@@ -21,6 +17,7 @@ import io.kvorum.controlplane.LeaderTask;
 import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.datastore.StorageVersion;
+import io.kvorum.datastore.StoreGuard;
 import io.kvorum.helmcontroller.HelmChartController;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.Endpoint;
@@ -41,10 +38,10 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.dns.DnsService;
 import io.kvorum.network.proxy.ServiceRuleRepair;
-import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.health.HealthComponents;
@@ -77,6 +74,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -129,14 +127,33 @@ public final class Server implements AutoCloseable {
      */
     public static Server start(ServerConfig config, TaskRegistry taskRegistry) {
         var server = new Server(config, taskRegistry);
-        server.start();
+        server.start(null);
         return server;
     }
 
-    private void start() {
+    /** Starts the components, and once more if the etcd member turns out to be damaged, to replace it or report the remedy. */
+    private void start(@Nullable MemberDamaged known) {
+        try {
+            startOnce(known);
+        } catch (RuntimeException e) {
+            Optional<MemberDamaged> found = MemberDamaged.in(e).or(this::storeDamage);
+            if (known != null || found.isEmpty()) {
+                throw e;
+            }
+            startOnce(found.get());
+        }
+    }
+
+    private Optional<MemberDamaged> storeDamage() {
+        return store == null ? Optional.empty() : store.damage();
+    }
+
+    private void startOnce(@Nullable MemberDamaged damage) {
+        parts = new ShutdownStack();
+        listener = null;
         startNanos = System.nanoTime();
         try {
-            startParts();
+            startParts(damage);
         } catch (BindFailed e) {
             close();
             throw new OperatorError(String.valueOf(e.getMessage()), e);
@@ -167,12 +184,15 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void startParts() throws InterruptedException {
+    private void startParts(@Nullable MemberDamaged damage) throws InterruptedException {
         C2CompilerPriority.giveWay();
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
         var storageVersion = new StorageVersion(config.serverDirectory());
         storageVersion.rejectNewer();
         RestoreDirectories directories = completeInterruptedChanges();
+        var guard =
+                new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock);
+        guard.checkSqlite();
         boolean isUpgrade =
                 !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
         if (temporaryListener == null) {
@@ -183,7 +203,7 @@ public final class Server implements AutoCloseable {
         }
         datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
         ServerStore store = datastore == null
-                ? new EmbeddedEtcd(config, parts, clock)
+                ? new EmbeddedEtcd(config, parts, clock, damage, this::rejectStopRequest)
                 : new ExternalDatastore(config, datastore, parts, clock);
         this.store = store;
         @Nullable NodeRuntime runtime = config.runsAgent() ? startRuntime() : null;
@@ -192,15 +212,16 @@ public final class Server implements AutoCloseable {
         var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
         ClusterMembership membership = store.open(plane, files);
         logProgress("opened the datastore");
-        if (isUpgrade) {
-            UpgradeSnapshot.save(
-                    config.snapshots(),
-                    config.node().name(),
-                    files.token().password(),
-                    store::content,
-                    clock.instant());
+        guard.recordServed(datastore);
+        if (!isUpgrade
+                || UpgradeSnapshot.save(
+                        config.snapshots(),
+                        config.node().name(),
+                        files.token().password(),
+                        store::content,
+                        clock.instant())) {
+            storageVersion.write();
         }
-        storageVersion.write();
         Serving serving = serve(plane, files, membership);
         logProgress("the API server is listening");
         config.failOver().announce();
@@ -261,7 +282,8 @@ public final class Server implements AutoCloseable {
                 new Certificates.Environment(certificates, store, nameRecords, plane.metrics(), clock),
                 files.names(),
                 token,
-                certificateListener(certificates, events)));
+                new NodeWarnings(events, config.node().name())
+                        .certificateListener(() -> writeKubeconfig(certificates), clock)));
         List<ServerComponent> health = HealthComponents.create(
                 new ServerContext(
                         config,
@@ -342,8 +364,8 @@ public final class Server implements AutoCloseable {
     }
 
     private LeaderTask leaderTask(Serving serving) {
-        Consumer<String> warning = message ->
-                serving.events().record(thisNode(), EventRecorder.WARNING, UnreachableMembers.REASON, message);
+        Consumer<String> warning =
+                new NodeWarnings(serving.events(), config.node().name()).withReason(UnreachableMembers.REASON);
         return (tasks, client, informers) -> {
             tasks.started("datastore membership", serving.membership().lead(client, informers, warning, clock));
             new PackagedComponents(config, clock).lead(tasks, client, informers);
@@ -401,36 +423,6 @@ public final class Server implements AutoCloseable {
                 "events",
                 new EventRecorder(
                         new ObjectApi(client), "k3s-supervisor", config.node().name(), clock));
-    }
-
-    private CertificateRenewal.Listener certificateListener(ServerCertificates certificates, EventRecorder events) {
-        var warning = new ExpiryWarning(
-                message -> events.record(thisNode(), EventRecorder.WARNING, ExpiryWarning.REASON, message), clock);
-        return new CertificateRenewal.Listener() {
-            @Override
-            public void adminRenewed() {
-                writeKubeconfig(certificates);
-            }
-
-            @Override
-            public void seen(List<CertificateReport.Line> lines) {
-                warning.look(lines);
-            }
-        };
-    }
-
-    /**
-     * Returns a reference to this Node. Uses the name as the UID, as the kubelet does, because kubectl finds a Node's Events by that
-     * UID.
-     */
-    private ObjectReference thisNode() {
-        String name = config.node().name();
-        return new ObjectReferenceBuilder()
-                .withApiVersion("v1")
-                .withKind("Node")
-                .withName(name)
-                .withUid(name)
-                .build();
     }
 
     private void writeKubeconfig(ServerCertificates certificates) {
@@ -530,6 +522,10 @@ public final class Server implements AutoCloseable {
 
     private void rejectStopped() {
         serverStore().rejectStopped();
+        rejectStopRequest();
+    }
+
+    private void rejectStopRequest() {
         if (stopRequest != null && stopRequest.getCount() == 0) {
             throw new OperatorError("received a stop request during startup");
         }
@@ -542,30 +538,37 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Blocks until a stop is requested. Restarts the server in-process when it must migrate to embedded etcd.
+     * Blocks until a stop is requested. Restarts the server in-process when it must migrate to embedded etcd or replace its member.
      *
      * @throws OperatorError if the server can no longer serve, for example after its removal from the cluster
      */
     public void awaitStop(CountDownLatch asked) throws InterruptedException {
         while (!asked.await(STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
-            serverStore().rejectStopped();
+            try {
+                serverStore().rejectStopped();
+            } catch (OperatorError e) {
+                MemberDamaged damage = storeDamage().orElseThrow(() -> e);
+                LOG.atWarn()
+                        .addKeyValue("reason", damage.getMessage())
+                        .log("restarting because the etcd data is damaged");
+                close();
+                restart(asked, damage);
+            }
             if (serverStore().isMigrationPending()) {
-                restart(asked);
+                LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
+                Objects.requireNonNull(listener).rejectNew();
+                temporaryListener = UnavailableApi.open(config);
+                restart(asked, null);
             }
         }
     }
 
     /** Restarts all components within this process. Containers keep running. */
-    private void restart(CountDownLatch asked) {
-        LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
-        Objects.requireNonNull(listener).rejectNew();
-        temporaryListener = UnavailableApi.open(config);
+    private void restart(CountDownLatch asked, @Nullable MemberDamaged damage) {
         parts.close();
-        parts = new ShutdownStack();
-        listener = null;
         stopRequest = asked;
         try {
-            start();
+            start(damage);
         } catch (OperatorError e) {
             if (asked.getCount() > 0) {
                 throw e;

@@ -5,6 +5,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.sql.endpoint.Datastore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -29,12 +30,12 @@ public record DatastoreMarkerFile(Path serverDirectory) {
         }
     }
 
+    boolean exists() {
+        return Files.exists(file());
+    }
+
     void delete() {
-        try {
-            Files.deleteIfExists(file());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + file(), e);
-        }
+        AtomicFile.delete(file());
     }
 
     /** @throws OperatorError if the data directory shows that the server belonged to a cluster, so the empty datastore is the wrong one */
@@ -60,7 +61,10 @@ public record DatastoreMarkerFile(Path serverDirectory) {
         try {
             throw new OperatorError(("this server's cluster is in another datastore (%s): set --datastore-endpoint or "
                             + "K3S_DATASTORE_ENDPOINT; to start a new cluster instead, delete %s")
-                    .formatted(Files.readString(file()).strip(), file()));
+                    .formatted(
+                            Files.readString(file(), StandardCharsets.ISO_8859_1)
+                                    .strip(),
+                            file()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file(), e);
         }

@@ -4,9 +4,11 @@ import io.kvorum.certificates.ServerCaStore;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.EncryptionFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -99,19 +101,45 @@ public final class RestoreDirectories {
             takeToken(restored);
             Path present = db.resolve("etcd");
             if (Files.exists(present)) {
-                Files.move(present, ServerCaStore.free(db, "etcd-old-", now), StandardCopyOption.ATOMIC_MOVE);
+                setAside(present, now);
                 Directories.sync(db);
                 afterStep.run();
             }
             AtomicFile.write(resetFlag(), "", "rw-------");
             afterStep.run();
-            Files.move(restored, present, StandardCopyOption.ATOMIC_MOVE);
+            if (Files.exists(present)) {
+                copyIntoPlace(restored);
+            } else {
+                Files.move(restored, present, StandardCopyOption.ATOMIC_MOVE);
+            }
             Directories.sync(db);
             afterStep.run();
             return true;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot move the restored data into " + db, e);
         }
+    }
+
+    /** Renames the directory, or empties it if it is a mount point or a link to another disk. */
+    private void setAside(Path present, Instant now) throws IOException {
+        if (Files.isSymbolicLink(present)) {
+            new EtcdDirectory(serverDirectory).setAsideOld(now);
+            return;
+        }
+        try {
+            Files.move(present, ServerCaStore.free(db, "etcd-old-", now), StandardCopyOption.ATOMIC_MOVE);
+        } catch (FileSystemException mountPoint) {
+            new EtcdDirectory(serverDirectory).setAsideOld(now);
+        }
+    }
+
+    /** The source stays complete until the copy is durable, so that the next start can repeat an interrupted copy. */
+    private void copyIntoPlace(Path restored) throws IOException {
+        new EtcdDirectory(serverDirectory).copyFrom(restored);
+        afterStep.run();
+        Files.move(restored, db.resolve("etcd-restoring"), StandardCopyOption.ATOMIC_MOVE);
+        Directories.sync(db);
+        discard();
     }
 
     private void takeAuthorities(Path restored, Instant now) throws IOException {
@@ -122,7 +150,7 @@ public final class RestoreDirectories {
         byte[] document = Files.readAllBytes(staged);
         ServerCaStore.replace(serverDirectory, agentDirectory, document, now, afterStep);
         new EncryptionFiles(serverDirectory).keepOnlyIfIn(document);
-        Files.delete(staged);
+        AtomicFile.delete(staged);
         afterStep.run();
     }
 
@@ -132,19 +160,15 @@ public final class RestoreDirectories {
         if (Files.exists(staged) && Files.exists(authority)) {
             String hash = ServerToken.hash(Files.readString(authority));
             var token = new ServerToken(hash, "server", Files.readString(staged).strip());
-            AtomicFile.write(serverDirectory.resolve("token"), token.secureForm() + "\n", "rw-------");
+            ServerTokenFile.write(serverDirectory, token);
             afterStep.run();
-            Files.delete(staged);
+            AtomicFile.delete(staged);
             afterStep.run();
         }
     }
 
     /** Allows another reset, once the server has started. */
     public void allowReset() {
-        try {
-            Files.deleteIfExists(resetFlag());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + resetFlag(), e);
-        }
+        AtomicFile.delete(resetFlag());
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.datastore;
 
 import io.kvorum.externaletcd.ExternalEtcd;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
+import io.kvorum.membership.KnownServersFile;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.sql.SqlSettings;
@@ -138,6 +139,20 @@ public record SelectedDatastore(
                         .filter(Files::exists);
     }
 
+    /** Returns the SQLite file that the server would open, create or migrate; empty if it would use none. */
+    static Optional<Path> expectedFile(DatastoreSettings config) {
+        Path server = config.serverDirectory();
+        if (hasEtcd(server) || joins(config)) {
+            return Optional.empty();
+        }
+        if (!config.flags().endpoint().isEmpty()) {
+            return Optional.ofNullable(named(config).file());
+        }
+        return new DatastoreMarkerFile(server).exists()
+                ? Optional.empty()
+                : Optional.of(Datastore.defaultIn(server).file());
+    }
+
     /** Returns the datastore to migrate to a new embedded etcd, if any. */
     public static Optional<SelectedDatastore> toMove(DatastoreSettings config) {
         if (hasEtcd(config.serverDirectory()) || joins(config)) {
@@ -146,9 +161,12 @@ public record SelectedDatastore(
         if (!config.isInit()) {
             return otherThanEtcd(config).filter(datastore -> datastore.isLeft(config));
         }
+        // A shared datastore keeps its data after a migration, which must not replace an etcd that was lost since.
+        boolean hasMigrated = Files.exists(KnownServersFile.in(config.serverDirectory()));
         return config.flags().endpoint().isEmpty()
                 ? fileOf(config)
-                : Optional.of(named(config)).filter(source -> source.file() == null || Files.exists(source.file()));
+                : Optional.of(named(config))
+                        .filter(source -> source.file() == null ? !hasMigrated : Files.exists(source.file()));
     }
 
     private static SelectedDatastore named(DatastoreSettings config) {

@@ -61,6 +61,29 @@ class RestoreDirectoriesTest {
     }
 
     @Test
+    void restoreIntoADirectoryThatCannotBeRenamedSurvivesPowerLoss() throws IOException {
+        boolean isCut = true;
+        for (int steps = 0; isCut; steps++) {
+            Path place = server.resolve("cut-" + steps);
+            oldServer(place);
+            Path disk = Files.move(place.resolve("db/etcd"), place.resolve("disk"));
+            Files.createSymbolicLink(place.resolve("db/etcd"), disk);
+            int[] left = {steps};
+            isCut = !restore(new RestoreDirectories(place, place.resolve("agent"), () -> {
+                if (left[0]-- == 0) {
+                    throw new IllegalStateException("the power is off");
+                }
+            }));
+
+            new RestoreDirectories(place, place.resolve("agent")).finish(NOW);
+
+            assertThat(disk.resolve("name")).as("after %d steps", steps).hasContent("new");
+            assertThat(place.resolve("db/etcd-old-1770638400/name")).hasContent("old");
+            assertThat(place.resolve("db/etcd-restored")).doesNotExist();
+        }
+    }
+
+    @Test
     void twoRestoresInOneSecondKeepBothOldStores() throws IOException {
         restored();
         directories.finish(NOW);

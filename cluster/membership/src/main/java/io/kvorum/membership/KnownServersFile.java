@@ -3,62 +3,87 @@ package io.kvorum.membership;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.raft.LogUnavailable;
 import io.kvorum.store.StoreException;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a list of the other servers outside the store, so that a server whose store was deleted rejoins its cluster instead of creating
  * a second one. Written in the background.
  */
 public final class KnownServersFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownServersFile.class);
     private static final Duration SAVE_INTERVAL = Duration.ofSeconds(5);
 
-    private final Path file;
+    private final Path serverDirectory;
     private final EmbeddedStore store;
     private final MemberIdentity self;
     private final BackgroundTask task;
 
     public KnownServersFile(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
-        this.file = in(serverDirectory);
+        this.serverDirectory = serverDirectory;
         this.store = store;
         this.self = self;
         this.task = BackgroundTask.named("known-servers")
                 .every(SAVE_INTERVAL)
-                .expecting(StoreException.class, IOException.class, UncheckedIOException.class)
+                .expecting(StoreException.class, LogUnavailable.class, UncheckedIOException.class)
                 .uninterruptible()
-                .start(this::save);
+                .start(() -> save(in(serverDirectory), store, self));
     }
 
-    static Path in(Path serverDirectory) {
+    public static Path in(Path serverDirectory) {
         return serverDirectory.resolve("cluster");
     }
 
     /** The other servers last known, such as {@code https://10.0.0.2:6443}; empty for a single server. */
     static List<URI> lastKnownServers(Path serverDirectory) {
-        Path file = in(serverDirectory);
+        return read(in(serverDirectory))
+                .lines()
+                .flatMap(line -> url(line).stream())
+                .toList();
+    }
+
+    /** The file may be damaged, and Latin-1 decodes any bytes. */
+    private static String read(Path file) {
+        return new String(FileDamage.read(file), StandardCharsets.ISO_8859_1);
+    }
+
+    private static Optional<URI> url(String line) {
         try {
-            return Files.exists(file)
-                    ? Files.readAllLines(file).stream()
-                            .filter(line -> line.startsWith("https://"))
-                            .map(URI::create)
-                            .toList()
-                    : List.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file, e);
+            return Optional.of(new URI(line)).filter(url -> "https".equals(url.getScheme()) && url.getHost() != null);
+        } catch (URISyntaxException e) {
+            return Optional.empty();
         }
     }
 
-    private void save() throws IOException {
-        List<String> others = otherServers(store, self);
-        String text = "%016x\n%s\n".formatted(self.clusterId(), String.join("\n", others));
-        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+    /** Updates the file now, unless the disk is full or the store has stopped. */
+    public static void saveIfPossible(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
+        try {
+            save(in(serverDirectory), store, self);
+        } catch (StoreException | LogUnavailable | UncheckedIOException e) {
+            LOG.atDebug().setCause(e).log("failed to save the list of servers");
+        }
+    }
+
+    private static synchronized void save(Path file, EmbeddedStore store, MemberIdentity self) {
+        // A member that has lost its log knows no members, and needs the saved list to rejoin.
+        if (store.members().all().isEmpty() && Files.exists(file)) {
+            return;
+        }
+        String text = "%016x\n%s\n".formatted(self.clusterId(), String.join("\n", otherServers(store, self)));
+        if (!read(file).equals(text)) {
             AtomicFile.write(file, text, "rw-------");
         }
     }
@@ -88,5 +113,6 @@ public final class KnownServersFile implements AutoCloseable {
     @Override
     public void close() {
         task.cancel();
+        saveIfPossible(serverDirectory, store, self);
     }
 }

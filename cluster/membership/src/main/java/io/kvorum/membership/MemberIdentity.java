@@ -1,15 +1,19 @@
 package io.kvorum.membership;
 
 import io.kvorum.files.AtomicFile;
-import io.kvorum.model.OperatorError;
+import io.kvorum.files.ChecksummedFile;
+import io.kvorum.files.FileDamage;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberId;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This server's etcd member: a permanent ID, and a name in K3s's format.
@@ -18,39 +22,72 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the ID of its cluster
  */
 public record MemberIdentity(MemberId id, String name, long clusterId) {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberIdentity.class);
+    /** A checksummed copy of the three files, which have no checksum because earlier releases read them. */
+    private static final String BACKUP = "identity.backup";
+
     /**
-     * Reads the identity from {@code db/etcd}, or generates it once.
+     * Reads the identity from {@code db/etcd} and repairs its files, or generates it once.
      *
      * @param joined the cluster to join; null for the one on disk, or a new one
+     * @throws MemberDamaged if there is a Raft log whose identity is lost or belongs to another cluster
      */
     public static MemberIdentity ensure(Path etcdDirectory, String nodeName, @Nullable Long joined) {
-        Path nameFile = etcdDirectory.resolve("name");
-        Path idFile = etcdDirectory.resolve("member-id");
-        Path clusterFile = etcdDirectory.resolve("cluster-id");
-        try {
-            if (Files.exists(clusterFile) && (joined == null || joined == hex(clusterFile))) {
-                return new MemberIdentity(
-                        new MemberId(hex(idFile)), Files.readString(nameFile).strip(), hex(clusterFile));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + idFile, e);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorError(
-                    ("%s is damaged: it must contain 16 hex digits; restore the file, or restore the datastore from a "
-                                    + "snapshot")
-                            .formatted(idFile),
-                    e);
+        Optional<MemberIdentity> stored = read(etcdDirectory, nodeName);
+        if (stored.isPresent() && (joined == null || joined == stored.get().clusterId())) {
+            stored.get().repair(etcdDirectory);
+            return stored.get();
+        }
+        if (Files.exists(etcdDirectory.resolve("member/wal"))) {
+            Path idFile = etcdDirectory.resolve("member-id");
+            throw new MemberDamaged(
+                    hex(idFile).isEmpty() ? idFile : etcdDirectory.resolve("cluster-id"),
+                    stored.isEmpty() ? "it must contain 16 hex digits" : "it does not name the cluster to join");
         }
         var random = new SecureRandom();
         var member = new MemberIdentity(
                 new MemberId(random.nextLong()),
                 "%s-%08x".formatted(nodeName, random.nextInt()),
                 joined == null ? random.nextLong() : joined);
-        AtomicFile.write(nameFile, member.name() + "\n", "rw-------");
-        AtomicFile.write(idFile, "%016x%n".formatted(member.id().value()), "rw-------");
-        // written last: a start that is interrupted earlier starts over, because no log exists yet
-        AtomicFile.write(clusterFile, "%016x%n".formatted(member.clusterId()), "rw-------");
+        member.write(etcdDirectory);
         return member;
+    }
+
+    private static Optional<MemberIdentity> read(Path directory, String nodeName) {
+        Optional<Long> id = hex(directory.resolve("member-id"));
+        Optional<Long> cluster = hex(directory.resolve("cluster-id"));
+        Optional<MemberIdentity> backup = ChecksummedFile.read(directory.resolve(BACKUP))
+                .map(text -> text.split(" ", 3))
+                .map(fields -> new MemberIdentity(
+                        new MemberId(HexFormat.fromHexDigitsToLong(fields[0])),
+                        fields[2],
+                        HexFormat.fromHexDigitsToLong(fields[1])));
+        if (id.isEmpty() || cluster.isEmpty()) {
+            return backup;
+        }
+        String name = text(directory.resolve("name"))
+                .orElse("%s-%08x".formatted(nodeName, id.get().intValue()));
+        var found = new MemberIdentity(new MemberId(id.get()), name, cluster.get());
+        // After a rollback, an earlier release may have replaced the identity without updating the backup.
+        return backup.filter(copy -> copy.id().equals(found.id()) || copy.name().equals(name))
+                .or(() -> Optional.of(found));
+    }
+
+    /** A full disk must not keep the server from starting. */
+    private void repair(Path directory) {
+        try {
+            write(directory);
+        } catch (UncheckedIOException e) {
+            LOG.atWarn().setCause(e).log("failed to write the member's identity; the next start retries");
+        }
+    }
+
+    private void write(Path directory) {
+        AtomicFile.write(directory.resolve("name"), name + "\n", "rw-------");
+        AtomicFile.write(directory.resolve("member-id"), "%016x%n".formatted(id.value()), "rw-------");
+        // a start that is interrupted before this write starts over, because no log exists yet
+        AtomicFile.write(directory.resolve("cluster-id"), "%016x%n".formatted(clusterId), "rw-------");
+        ChecksummedFile.write(directory.resolve(BACKUP), "%016x %016x %s".formatted(id.value(), clusterId, name));
     }
 
     /**
@@ -61,11 +98,16 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
         if (cluster == clusterId) {
             return this;
         }
-        AtomicFile.write(etcdDirectory.resolve("cluster-id"), "%016x%n".formatted(cluster), "rw-------");
-        return new MemberIdentity(id, name, cluster);
+        var moved = new MemberIdentity(id, name, cluster);
+        moved.write(etcdDirectory);
+        return moved;
     }
 
-    private static long hex(Path file) throws IOException {
-        return HexFormat.fromHexDigitsToLong(Files.readString(file).strip());
+    private static Optional<Long> hex(Path file) {
+        return text(file).filter(text -> text.matches("\\p{XDigit}{16}")).map(HexFormat::fromHexDigitsToLong);
+    }
+
+    private static Optional<String> text(Path file) {
+        return FileDamage.text(FileDamage.read(file)).map(String::strip);
     }
 }

@@ -25,9 +25,8 @@ public enum StoreOrigin {
     public static StoreOrigin of(Path serverDirectory, boolean isToldToJoin) {
         boolean joins = isToldToJoin || hasKnownServers(serverDirectory);
         boolean hasLog = hasLog(serverDirectory);
-        boolean hasVoted = Files.exists(storeDirectory(serverDirectory).resolve(MARK));
         // an interrupted join resumes
-        if (hasLog && (hasVoted || !joins)) {
+        if (hasLog && (hasVoted(serverDirectory) || !joins)) {
             return DISK;
         }
         return joins ? CLUSTER : NOTHING;
@@ -41,6 +40,11 @@ public enum StoreOrigin {
     /** Returns true if this server was part of a multi-server embedded etcd cluster. */
     public static boolean hasKnownServers(Path serverDirectory) {
         return !KnownServersFile.lastKnownServers(serverDirectory).isEmpty();
+    }
+
+    /** Returns true if the member on this disk has completed its first start or its join. */
+    public static boolean hasVoted(Path serverDirectory) {
+        return Files.exists(storeDirectory(serverDirectory).resolve(MARK));
     }
 
     /** Records that this server's member is a voter. From then on, the store on this disk is used regardless of the flags. */

@@ -6,13 +6,17 @@ import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.datastore.DatastoreMigration;
 import io.kvorum.datastore.PortProbe;
 import io.kvorum.datastore.RestoreDirectories;
+import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.EtcdMembership;
+import io.kvorum.membership.KnownServersFile;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.StoreContent;
@@ -25,23 +29,43 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Embedded etcd: the in-process datastore that every server is a member of, with the etcd API. */
 public final class EmbeddedEtcd implements ServerStore {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration FIRST_ENTRY_LIMIT = Duration.ofMinutes(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     private static final Duration DEFRAGMENTATION_LIMIT = Duration.ofMinutes(10);
 
     private final ServerConfig config;
     private final ShutdownStack parts;
     private final InstantSource clock;
+    private final @Nullable MemberDamaged previousDamage;
+    private final Runnable stopCheck;
     private StoreOrigin origin = StoreOrigin.DISK;
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
 
     /** @param parts collects the started components */
     public EmbeddedEtcd(ServerConfig config, ShutdownStack parts, InstantSource clock) {
+        this(config, parts, clock, null, () -> {});
+    }
+
+    /**
+     * @param damage the damage that ended the previous attempt; null for none
+     * @param stopCheck runs while waiting for other servers, and throws to end the wait
+     */
+    public EmbeddedEtcd(
+            ServerConfig config,
+            ShutdownStack parts,
+            InstantSource clock,
+            @Nullable MemberDamaged damage,
+            Runnable stopCheck) {
+        this.previousDamage = damage;
+        this.stopCheck = stopCheck;
         this.config = config;
         this.parts = parts;
         this.clock = clock;
@@ -58,8 +82,11 @@ public final class EmbeddedEtcd implements ServerStore {
                         clock,
                         new RestoreDirectories(config.serverDirectory(), config.agentDirectory()))
                 .run();
-        origin = StoreOrigin.of(config.serverDirectory(), config.cluster().joins());
-        join = origin == StoreOrigin.CLUSTER ? ServerJoin.prepare(config.joinSettings()) : null;
+        var guard =
+                new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock);
+        MemberRecovery.Start start = new MemberRecovery(config, guard, stopCheck).prepare(previousDamage);
+        origin = start.origin();
+        join = start.join();
         MemberIdentity member =
                 MemberIdentity.ensure(directory(), config.node().name(), join == null ? null : join.clusterId());
         return ServerFiles.ensure(config, member, origin == StoreOrigin.NOTHING, clock);
@@ -79,7 +106,11 @@ public final class EmbeddedEtcd implements ServerStore {
             join.takeIn(
                     config.node().name(), member, EtcdApiStartup.peerUrl(address), EtcdApiStartup.clientUrl(address));
         }
+        if (origin == StoreOrigin.NOTHING) {
+            awaitFirstEntry();
+        }
         awaitLeader();
+        KnownServersFile.saveIfPossible(config.serverDirectory(), store(), member);
         store().spaceMaintenance().start(config.isAutoDefragEnabled());
         parts.started(
                 "etcd API",
@@ -92,6 +123,26 @@ public final class EmbeddedEtcd implements ServerStore {
                                 member),
                         store()));
         return new EtcdMembership(config.serverDirectory(), store(), member);
+    }
+
+    /** Waits until the membership of a new cluster is durable, because later starts read it from the log. */
+    private void awaitFirstEntry() throws InterruptedException {
+        long deadline = System.nanoTime() + FIRST_ENTRY_LIMIT.toNanos();
+        while (true) {
+            try {
+                if (EmbeddedStoreStartup.awaitLeader(store(), LEADER_LIMIT)) {
+                    store().readBarrier();
+                    return;
+                }
+            } catch (StoreException e) {
+                Thread.sleep(RETRY_PAUSE);
+            }
+            rejectStopped();
+            if (System.nanoTime() - deadline > 0) {
+                throw new OperatorError("failed to create the cluster in %s within %d s; check the disk"
+                        .formatted(directory(), FIRST_ENTRY_LIMIT.toSeconds()));
+            }
+        }
     }
 
     /** Waits for a leader. If the other servers are still down, this server serves reads from its local data until they return. */
@@ -115,7 +166,7 @@ public final class EmbeddedEtcd implements ServerStore {
         long deadline = System.nanoTime() + DEFRAGMENTATION_LIMIT.toNanos();
         while (true) {
             try {
-                return new StoreContent(store().freeze());
+                return StoreContent.of(store());
             } catch (StoreException.Occupied e) {
                 if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -132,7 +183,18 @@ public final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
+    public Optional<MemberDamaged> damage() {
+        return Optional.ofNullable(store)
+                .filter(EmbeddedStore::isDamaged)
+                .flatMap(EmbeddedStore::stopReason)
+                .map(reason -> new MemberDamaged(directory(), reason));
+    }
+
+    @Override
     public void rejectStopped() {
+        damage().ifPresent(found -> {
+            throw new OperatorError("the datastore has stopped: " + found.getMessage(), found);
+        });
         EmbeddedStoreStartup.rejectStopped(config.controlPlane(), store());
     }
 

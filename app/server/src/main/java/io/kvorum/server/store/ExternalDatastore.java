@@ -10,6 +10,7 @@ import io.kvorum.datastore.MigrationGuard;
 import io.kvorum.datastore.MigrationRequest;
 import io.kvorum.datastore.PortProbe;
 import io.kvorum.datastore.SelectedDatastore;
+import io.kvorum.datastore.StoreGuard;
 import io.kvorum.etcdserver.EtcdShim;
 import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.files.Directories;
@@ -18,6 +19,7 @@ import io.kvorum.membership.DatastoreMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.snapshot.DatabaseContent;
@@ -61,6 +63,7 @@ public final class ExternalDatastore implements ServerStore {
     private final ShutdownStack parts;
     private final InstantSource clock;
     private final MigrationRequest changeOver;
+    private final StoreGuard guard;
     private @Nullable Store store;
     /** The etcd API's addresses if another process was using one of them at startup; otherwise empty. Written before requests arrive. */
     private volatile List<InetSocketAddress> missingPorts = List.of();
@@ -74,6 +77,8 @@ public final class ExternalDatastore implements ServerStore {
         this.datastore = datastore;
         this.parts = parts;
         this.clock = clock;
+        this.guard =
+                new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock);
         this.changeOver = new MigrationRequest(config.serverDirectory());
     }
 
@@ -110,6 +115,7 @@ public final class ExternalDatastore implements ServerStore {
         }
         if (!new SharedBootstrapData(opened, config.serverDirectory(), config.agentDirectory()).exists()) {
             new DatastoreMarkerFile(config.serverDirectory()).rejectEmpty(datastore);
+            guard.rejectEmptySqlite(datastore);
         }
         return opened;
     }
@@ -133,6 +139,7 @@ public final class ExternalDatastore implements ServerStore {
             try {
                 return attempt.get();
             } catch (StoreException e) {
+                rejectStopped();
                 String reason = String.valueOf(e.getMessage());
                 if (System.nanoTime() > end) {
                     throw new OperatorError("%s has not responded for %d s: %s"
@@ -197,10 +204,7 @@ public final class ExternalDatastore implements ServerStore {
         return Stream.concat(Stream.of(peer), missingPorts.stream())
                 .flatMap(address -> PortProbe.obstacle(address).stream())
                 .findFirst()
-                .or(() -> changeOver.obstacle(
-                        clock.instant(),
-                        config.serverDirectory().resolve("db").toFile().getUsableSpace(),
-                        sizeBytes()));
+                .or(() -> changeOver.obstacle(clock.instant(), freeBytes(), sizeBytes()));
     }
 
     /**
@@ -232,6 +236,15 @@ public final class ExternalDatastore implements ServerStore {
     private EtcdShim.Quota quota(SqlStore database) {
         return new EtcdShim.Quota(
                 config.controlPlane().quotaBytes().orElse(0), database::isAlarmOn, database::endAlarm);
+    }
+
+    private long freeBytes() {
+        Path directory = config.serverDirectory().resolve("db");
+        try {
+            return DiskSpace.freeBytes(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the free space of " + directory, e);
+        }
     }
 
     private long sizeBytes() {
@@ -277,11 +290,14 @@ public final class ExternalDatastore implements ServerStore {
      */
     @Override
     public void rejectStopped() {
-        if (store instanceof SqlStore database) {
+        if (store != null) {
             try {
-                database.rejectIfStopped();
+                store.rejectIfStopped();
             } catch (StoreException.Stopped e) {
-                throw new OperatorError(String.valueOf(e.getMessage()), e);
+                String reason = String.valueOf(e.getMessage());
+                throw datastore.file() != null && reason.contains("the database is damaged")
+                        ? guard.refusal(datastore.file() + ": " + reason)
+                        : new OperatorError(reason, e);
             }
         }
     }

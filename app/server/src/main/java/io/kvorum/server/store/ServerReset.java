@@ -2,6 +2,9 @@ package io.kvorum.server.store;
 
 import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.datastore.ClusterReset;
+import io.kvorum.datastore.StoreGuard;
+import io.kvorum.model.OperatorError;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +23,10 @@ public final class ServerReset {
             return ClusterReset.run(config.datastoreSettings(), request, clock, notes);
         } catch (IOException e) {
             throw new UncheckedIOException("cluster reset failed", e);
+        } catch (MemberDamaged | OperatorError e) {
+            MemberDamaged damage = MemberDamaged.in(e).orElseThrow(() -> e);
+            throw new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock)
+                    .refusal(String.valueOf(damage.getMessage()));
         }
     }
 }

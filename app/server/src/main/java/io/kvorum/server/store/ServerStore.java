@@ -2,11 +2,13 @@ package io.kvorum.server.store;
 
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.membership.ClusterMembership;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A server's datastore, with all behaviour that depends on its kind. Started by one thread. */
@@ -39,6 +41,11 @@ public interface ServerStore {
     /** Returns true if the server must restart to migrate to another kind of datastore. */
     default boolean isMigrationPending() {
         return false;
+    }
+
+    /** Returns the damage that has stopped this server's etcd member, if any. */
+    default Optional<MemberDamaged> damage() {
+        return Optional.empty();
     }
 
     /** @throws io.kvorum.model.OperatorError if the datastore has stopped and no longer serves reads */

@@ -1,0 +1,222 @@
+package io.kvorum.datastore;
+
+import io.kvorum.certificates.ServerCaStore;
+import io.kvorum.files.AtomicFile;
+import io.kvorum.files.Directories;
+import io.kvorum.files.FileDamage;
+import io.kvorum.membership.KnownServersFile;
+import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.OperatorError;
+import io.kvorum.sql.dialect.SqliteInspection;
+import io.kvorum.sql.table.SeenChange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a server from taking a lost datastore for a first start. Used under the data directory's lock.
+ *
+ * <pre>
+ *  server/served              the kind of datastore that this server last served
+ *  server/new-cluster         the operator's permission to replace a lost datastore with an empty one
+ *  server/accept-older-data   the permission to start from a SQLite file that lacks the latest changes
+ * </pre>
+ *
+ * The permissions are deleted once a datastore is open, so they outlast a power loss but do not apply to a later loss.
+ */
+public final class StoreGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
+    private static final String ETCD = "etcd";
+    private static final String ENDPOINT = "endpoint";
+    private static final String SQLITE = "sqlite";
+    /** Scanning a larger SQLite file would delay each start too long. Its damage is found when a page is read. */
+    private static final long MAX_SCANNED_BYTES = 256 << 20;
+
+    private final DatastoreSettings config;
+    private final InstantSource clock;
+    private final Path server;
+    private final Path servedFile;
+    private final Path newClusterFile;
+    private final Path olderDataFile;
+    private final DatastoreMarkerFile endpointMarker;
+    private final RecoveryAdvice advice;
+
+    public StoreGuard(DatastoreSettings config, Path snapshotDirectory, InstantSource clock) {
+        this.config = config;
+        this.clock = clock;
+        this.server = config.serverDirectory();
+        this.servedFile = config.serverDirectory().resolve("served");
+        this.newClusterFile = config.serverDirectory().resolve("new-cluster");
+        this.olderDataFile = config.serverDirectory().resolve("accept-older-data");
+        this.endpointMarker = new DatastoreMarkerFile(server);
+        this.advice = new RecoveryAdvice(config, snapshotDirectory, newClusterFile);
+    }
+
+    /** Returns true if this server has served a cluster, and the operator has not deleted the marker file of its datastore. */
+    public boolean hasServed() {
+        if (hasServedEtcd() || endpointMarker.exists()) {
+            return true;
+        }
+        return switch (text(servedFile)) {
+            case ETCD -> false;
+            case ENDPOINT -> !Files.exists(server.resolve("db/server"));
+            // K3s and earlier releases leave only this certificate. Unlike the CAs, it is issued after the datastore
+            // has opened.
+            default -> Files.exists(servedFile) || Files.exists(server.resolve("tls/serving-kube-apiserver.crt"));
+        };
+    }
+
+    private boolean hasServedEtcd() {
+        return Files.exists(KnownServersFile.in(server)) || StoreOrigin.hasVoted(server);
+    }
+
+    public boolean isNewClusterAllowed() {
+        return Files.exists(newClusterFile);
+    }
+
+    /**
+     * Checks the SQLite file that the server is about to open, create or migrate, if there is one.
+     *
+     * @throws OperatorError if the cluster's data is lost
+     */
+    public void checkSqlite() {
+        Path file = SelectedDatastore.expectedFile(config).orElse(null);
+        if (file == null || !(hasServed() || isNewClusterAllowed())) {
+            return;
+        }
+        Optional<String> problem = problem(file);
+        if (problem.isEmpty()) {
+            return;
+        }
+        if (!isNewClusterAllowed()) {
+            throw refusal(problem.get());
+        }
+        setAside(file);
+        leaveCluster();
+    }
+
+    /** Handles an open datastore without a cluster, in case {@link #checkSqlite} could not read the file. */
+    public void rejectEmptySqlite(SelectedDatastore datastore) {
+        if (datastore.file() != null && text(servedFile).equals(SQLITE) && !isNewClusterAllowed()) {
+            throw refusal(datastore.file() + " holds no cluster");
+        }
+    }
+
+    private Optional<String> problem(Path file) {
+        if (Files.notExists(file) && hasServedEtcd()) {
+            return Optional.of(missingData());
+        }
+        return switch (SqliteInspection.of(file, isNewClusterAllowed() ? Long.MAX_VALUE : MAX_SCANNED_BYTES)) {
+            case SqliteInspection.Lost lost -> Optional.of(lost.problem());
+            case SqliteInspection.Intact intact -> lostChanges(file, intact);
+            case SqliteInspection.Unknown unknown -> {
+                LOG.atWarn()
+                        .addKeyValue("file", file)
+                        .addKeyValue("reason", unknown.reason())
+                        .log("failed to check the database file");
+                yield Optional.empty();
+            }
+        };
+    }
+
+    /** Detects a damaged WAL by its effect, because SQLite silently ignores everything from the first invalid frame on. */
+    private Optional<String> lostChanges(Path file, SqliteInspection.Intact found) {
+        Path record = server.resolve("db/server/newest-change");
+        long seen = SeenChange.parse(text(record)).map(SeenChange::revision).orElse(0L);
+        if (found.revision() >= seen || Files.exists(olderDataFile)) {
+            return Optional.empty();
+        }
+        if (!found.hasWal()) {
+            // A restored backup. It will have a WAL if this start is interrupted.
+            writeIfPossible(olderDataFile, "");
+            return Optional.empty();
+        }
+        return Optional.of(
+                ("%s-wal is damaged or missing: the database ends at revision %d, but %s records revision %d."
+                                + " To continue without the later changes, run `%s`")
+                        .formatted(file, found.revision(), record, seen, RecoveryAdvice.touchCommand(olderDataFile)));
+    }
+
+    /** Renames the database first, because without its WAL it would pass for a restored backup. */
+    private void setAside(Path file) {
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        Path aside = ServerCaStore.free(directory, file.getFileName() + ".old-", clock.instant());
+        try {
+            for (String suffix : List.of("", "-wal", "-shm", "-journal")) {
+                if (Files.exists(Path.of(file + suffix))) {
+                    Files.move(Path.of(file + suffix), Path.of(aside + suffix), StandardCopyOption.ATOMIC_MOVE);
+                    Directories.sync(directory);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot rename " + file, e);
+        }
+    }
+
+    /** Prepares for a new cluster: sets the etcd member aside, and deletes the marker files of the previous datastore. */
+    public void leaveCluster() {
+        LOG.atWarn().addKeyValue("file", newClusterFile).log("starting a new, empty cluster as requested");
+        try {
+            new EtcdDirectory(server).setAsideOld(clock.instant());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot set aside the files in " + StoreOrigin.storeDirectory(server), e);
+        }
+        AtomicFile.delete(KnownServersFile.in(server));
+        endpointMarker.delete();
+    }
+
+    /** Names the data that is absent if the server has neither a Raft log nor a SQLite file. */
+    public String missingData() {
+        boolean wasSqlite = text(servedFile).equals(SQLITE) && !hasServedEtcd();
+        return server.resolve(wasSqlite ? "db/state.db" : "db/etcd/member/wal") + " is missing or empty";
+    }
+
+    /** Returns the error that stops the server, with the commands to recover it. */
+    public OperatorError refusal(String problem) {
+        return new OperatorError("cannot serve the cluster without its data: %s. %s".formatted(problem, advice()));
+    }
+
+    public String advice() {
+        return advice.text();
+    }
+
+    /**
+     * Records that the datastore durably holds a cluster. Call it before serving.
+     *
+     * @param datastore null for embedded etcd
+     */
+    public void recordServed(@Nullable SelectedDatastore datastore) {
+        if (datastore == null) {
+            writeIfPossible(servedFile, ETCD + "\n");
+        } else {
+            writeIfPossible(servedFile, (endpointMarker.exists() ? ENDPOINT : SQLITE) + "\n");
+            AtomicFile.delete(KnownServersFile.in(server));
+        }
+        AtomicFile.delete(newClusterFile);
+        AtomicFile.delete(olderDataFile);
+    }
+
+    /** A full disk must not keep the server from starting. */
+    private static void writeIfPossible(Path file, String text) {
+        try {
+            AtomicFile.write(file, text, "rw-------");
+        } catch (UncheckedIOException e) {
+            LOG.atWarn()
+                    .addKeyValue("file", file)
+                    .setCause(e)
+                    .log("failed to write a marker file; the next start retries");
+        }
+    }
+
+    private static String text(Path file) {
+        return FileDamage.text(FileDamage.read(file)).orElse("").strip();
+    }
+}
