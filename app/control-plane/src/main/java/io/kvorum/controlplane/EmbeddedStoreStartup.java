@@ -5,7 +5,6 @@ import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.JRaftLogConfig.Limits;
-import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.wire.PeerIdentity;
 import io.kvorum.jraft.wire.PeerSecurity;
@@ -22,6 +21,7 @@ import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberRemoved;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.StoreException;
@@ -55,7 +55,7 @@ public final class EmbeddedStoreStartup {
             return new Opened(open(settings, log, clock), log);
         } catch (MemberRemoved e) {
             throw removed(settings, e);
-        } catch (LogUnusable | LogCorrupt | BackendException e) {
+        } catch (LogUnusable | MemberDamaged | BackendException e) {
             throw new OperatorError("failed to open the datastore: " + e.getMessage(), e);
         }
     }
@@ -134,6 +134,9 @@ public final class EmbeddedStoreStartup {
         try {
             store.range(new Operation.Range(KeyRange.single(Key.of("kvorum"))), Consistency.SERIALIZABLE);
         } catch (StoreException.Stopped e) {
+            store.damage().ifPresent(damage -> {
+                throw new OperatorError("the datastore has stopped: " + e.getMessage(), damage);
+            });
             if (String.valueOf(e.getMessage()).contains("removed")) {
                 throw removed(settings, e);
             }

@@ -18,6 +18,7 @@ import io.kvorum.mvcc.Outcome;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.StateMachine;
 import io.kvorum.store.Fence;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +63,8 @@ final class Applier implements StateMachine {
             Sweeper sweeper,
             LeaseExpiry leaseClock,
             AuthTokens tokens,
-            Quota quota) {}
+            Quota quota,
+            Consumer<MemberDamaged> damaged) {}
 
     @Override
     public LogPosition applied() {
@@ -230,6 +233,7 @@ final class Applier implements StateMachine {
         if (!parts.health().isStopped()) {
             log.atError().setCause(cause).addKeyValue("reason", reason).log("the datastore stopped serving requests");
         }
+        MemberDamaged.in(cause).ifPresent(parts.damaged());
         parts.health().stop(reason + ": " + cause.getMessage());
         parts.waiters().loseAll(reason);
         parts.appliedIndex().stop();

@@ -20,6 +20,7 @@ import io.kvorum.engine.request.TxnWrites;
 import io.kvorum.engine.request.ValueCopyLimit;
 import io.kvorum.engine.request.Waiters;
 import io.kvorum.engine.state.CurrentReplica;
+import io.kvorum.engine.state.DamageRecord;
 import io.kvorum.engine.state.Health;
 import io.kvorum.engine.state.Replica;
 import io.kvorum.engine.state.Scrubber;
@@ -43,6 +44,7 @@ import io.kvorum.mvcc.TxnRules;
 import io.kvorum.mvcc.statemachine.ReadBudget;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.PeerTraffic;
 import io.kvorum.raft.ReplicatedLog;
@@ -61,7 +63,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -94,13 +95,14 @@ public final class EmbeddedStore implements Store {
     private final ClusterVersion clusterVersion;
     private final Accounts accounts;
     private final Scrubber scrubber;
-    private final AtomicBoolean isDamaged = new AtomicBoolean();
+    private final DamageRecord damageRecord;
 
     private EmbeddedStore(
             EngineConfig config, ReplicatedLog log, InstantSource clock, LongSupplier nanoTime, FlushSchedule flushes) {
         this.config = config;
         this.log = log;
-        currentReplica = new CurrentReplica(config, this::damaged);
+        damageRecord = DamageRecord.open(config.dataDirectory());
+        currentReplica = new CurrentReplica(config, this::corrupt, log);
         quorum = new Quorum(clock);
         waiters = new Waiters(config.maxWaitingRequests(), config.maxWaitingBytes(), config.requestDeadline());
         appliedIndex = new AppliedIndex(currentReplica.get().applied().index());
@@ -117,7 +119,7 @@ public final class EmbeddedStore implements Store {
         reads = new Reads(
                 new Reads.Parts(currentReplica, health, quota, readBarrierBatcher),
                 config.requestDeadline(),
-                this::damaged);
+                this::corrupt);
         leaseExpiry = new LeaseExpiry(
                 nanoTime,
                 log.electionTimeout(),
@@ -136,7 +138,8 @@ public final class EmbeddedStore implements Store {
                         sweeper,
                         leaseExpiry,
                         tokens,
-                        quota));
+                        quota,
+                        this::damaged));
         leases = new Leases(proposer, leaseExpiry, currentReplica, quota, this::stillLeads, log);
         maintenance = new Maintenance(currentReplica, proposer, log, config);
         spaceMaintenance = new SpaceMaintenance(
@@ -165,6 +168,8 @@ public final class EmbeddedStore implements Store {
     /**
      * Opens or creates the state and starts the log, which the store then owns and closes. Does not wait for a leader: until there is
      * one, writes fail with {@link StoreException.NoQuorum}.
+     *
+     * @throws MemberDamaged if a file is missing or damaged and cannot be derived
      */
     public static EmbeddedStore open(EngineConfig config, ReplicatedLog log, InstantSource clock) {
         return open(config, log, clock, System::nanoTime, new FlushThread());
@@ -184,7 +189,7 @@ public final class EmbeddedStore implements Store {
             log.start(store.applier);
         } catch (RuntimeException e) {
             store.close();
-            throw e;
+            throw store.damage().orElseThrow(() -> e);
         }
         return store;
     }
@@ -193,15 +198,21 @@ public final class EmbeddedStore implements Store {
         applier.failed(reason, cause);
     }
 
+    private void corrupt(BackendException.Corrupt corruption) {
+        damaged(CurrentReplica.damageIn(currentReplica.get().directory(), corruption));
+    }
+
     /**
      * Handles corruption found by a reader, which may hold locks. Only this member is affected, so only it stops. It also closes its
      * Raft log, because it must not lead and its data is unreliable.
      */
-    private void damaged(BackendException.Corrupt damage) {
-        health.stop(String.valueOf(damage.getMessage()));
-        if (isDamaged.compareAndSet(false, true)) {
+    private void damaged(MemberDamaged damage) {
+        boolean isFirst = damageRecord.report(damage);
+        health.stop(damage.getMessage() + "; rejoin the member or restore a snapshot");
+        if (isFirst) {
             Threads.start("damaged-store", () -> {
                 applier.failed("the database is damaged", damage);
+                damageRecord.save();
                 log.close();
             });
         }
@@ -237,9 +248,14 @@ public final class EmbeddedStore implements Store {
         return proposer.failures();
     }
 
-    /** Returns true if this member's database file was found to be corrupt. */
+    /** Returns true if a file of this member was found to be corrupt. */
     public boolean isDamaged() {
-        return isDamaged.get();
+        return damage().isPresent();
+    }
+
+    /** The damage that stopped this member, and that also prevents its next start. */
+    public Optional<MemberDamaged> damage() {
+        return damageRecord.damage();
     }
 
     /** A problem that an operator must fix, such as a full disk; empty if there is none. */
@@ -567,6 +583,7 @@ public final class EmbeddedStore implements Store {
         leadershipListeners.close();
         sweeper.close();
         committer.close();
+        damageRecord.save();
         currentReplica.close();
     }
 }

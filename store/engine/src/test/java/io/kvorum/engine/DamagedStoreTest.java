@@ -7,8 +7,10 @@ import io.kvorum.backend.BackendException;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.engine.state.Scrubber;
+import io.kvorum.engine.state.StoredRevision;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.storage.Table;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -46,6 +48,35 @@ class DamagedStoreTest {
     }
 
     @Test
+    void damageFoundWhileRunningPreventsTheNextStart() throws IOException {
+        Path file = directory.resolve("state/1/data.mdb");
+        try (TestStore script = TestStore.in(directory)) {
+            script.put("damaged", VALUE);
+            script.store().flush();
+            flip(VALUE);
+            assertThatThrownBy(() -> script.get("damaged")).isInstanceOf(StoreException.Stopped.class);
+            assertThat(script.store().damage().orElseThrow().file()).isEqualTo(file);
+        }
+
+        assertThatThrownBy(() -> TestStore.in(directory))
+                .isInstanceOf(MemberDamaged.class)
+                .hasMessageContainingAll(file + " is damaged", "recorded in");
+    }
+
+    @Test
+    void storedRevisionIsReadOnlyFromAnIntactDatabase() throws IOException {
+        assertThat(StoredRevision.read(directory)).isEmpty();
+        assertThat(directory).isEmptyDirectory();
+        try (TestStore script = TestStore.in(directory)) {
+            script.put("a", "1");
+            script.put("damaged", VALUE);
+        }
+        assertThat(StoredRevision.read(directory).orElseThrow().value()).isEqualTo(3);
+        flip(VALUE);
+        assertThat(StoredRevision.read(directory)).isEmpty();
+    }
+
+    @Test
     void corruptFileIsDetectedAtStartup() throws IOException {
         try (TestStore script = TestStore.in(directory)) {
             script.put("damaged", VALUE);
@@ -53,8 +84,8 @@ class DamagedStoreTest {
         flip(VALUE);
 
         assertThatThrownBy(() -> TestStore.in(directory))
-                .isInstanceOf(BackendException.Corrupt.class)
-                .hasMessageContaining("join");
+                .isInstanceOf(MemberDamaged.class)
+                .hasMessageContaining("data.mdb is damaged");
     }
 
     @Test

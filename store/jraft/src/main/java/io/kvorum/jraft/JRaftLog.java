@@ -1,10 +1,13 @@
 package io.kvorum.jraft;
 
 import io.kvorum.jraft.storage.LogUnusable;
+import io.kvorum.jraft.storage.MemberFiles;
 import io.kvorum.jraft.time.Deadline;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.metrics.Histogram;
+import io.kvorum.raft.Join;
 import io.kvorum.raft.Leadership;
+import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
@@ -14,6 +17,7 @@ import io.kvorum.raft.Proposal;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.raft.StateMachine;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +37,11 @@ public final class JRaftLog implements ReplicatedLog {
     private static final Duration TRANSFER_AGAIN = Duration.ofMillis(100);
 
     private final JRaftLogConfig config;
+    /** Makes a second call of {@link #close} wait until the files and the port are released. Taken before this object's lock. */
+    private final Object closing = new Object();
+
     private @Nullable RunningMember running;
+    private @Nullable MemberFiles verified;
     private boolean closed;
     private Leadership lastLeadership = new Leadership(0, null, false);
     private List<Member> lastMembers = List.of();
@@ -49,19 +57,42 @@ public final class JRaftLog implements ReplicatedLog {
         return new JRaftLog(config);
     }
 
+    @Override
+    public boolean hasFiles() {
+        return MemberFiles.exist(config.directory());
+    }
+
+    @Override
+    public synchronized void verify(LogPosition applied, Path stateFile) {
+        verified = verifiedFiles(applied, stateFile);
+    }
+
+    private MemberFiles verifiedFiles(LogPosition applied, Path stateFile) {
+        MemberFiles files = MemberFiles.verify(config.directory(), config.self(), config.clusterId());
+        files.checkState(applied, stateFile);
+        return files;
+    }
+
     /**
      * @throws io.kvorum.raft.MemberRemoved if this member has recorded that it was removed from its cluster
      * @throws LogUnusable if the log's directory cannot be used or the address cannot be bound
-     * @throws io.kvorum.jraft.log.LogCorrupt if the log files have damage that a crash cannot explain
+     * @throws io.kvorum.raft.MemberDamaged if the log files have damage that a crash cannot explain
      */
     @Override
     public synchronized void start(StateMachine machine) {
         if (running != null || closed) {
             throw new IllegalStateException("the Raft log can be started only once");
         }
-        RunningMember started = RunningMember.start(config, machine, answering);
+        MemberFiles files = verified == null ? verifiedFiles(machine.applied(), config.directory()) : verified;
+        verified = null;
+        RunningMember started = RunningMember.start(config, files, machine, answering);
         learntEarly.forEach(place -> started.learnAddress(place.id(), place.peerAddress()));
         running = started;
+    }
+
+    /** Marks this member as joining until the result is closed. */
+    public Join join() {
+        return running().join();
     }
 
     private synchronized RunningMember running() {
@@ -246,6 +277,12 @@ public final class JRaftLog implements ReplicatedLog {
 
     @Override
     public void close() {
+        synchronized (closing) {
+            stop();
+        }
+    }
+
+    private void stop() {
         RunningMember member;
         synchronized (this) {
             closed = true;

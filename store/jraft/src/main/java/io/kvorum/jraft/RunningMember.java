@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import io.kvorum.jraft.MemberState.Closed;
 import io.kvorum.jraft.MemberState.Failed;
@@ -15,10 +14,12 @@ import io.kvorum.jraft.membership.AvailabilityLog;
 import io.kvorum.jraft.membership.MemberChanges;
 import io.kvorum.jraft.membership.Membership;
 import io.kvorum.jraft.membership.PeerDiscovery;
+import io.kvorum.jraft.membership.RunningJoin;
 import io.kvorum.jraft.storage.DiskSpaceGuard;
 import io.kvorum.jraft.storage.LogFiles;
 import io.kvorum.jraft.storage.LogRetention;
 import io.kvorum.jraft.storage.LogUnusable;
+import io.kvorum.jraft.storage.MemberFiles;
 import io.kvorum.jraft.storage.MemberServices;
 import io.kvorum.jraft.storage.MembershipHistory;
 import io.kvorum.jraft.storage.SnapshotDirectory;
@@ -46,6 +47,7 @@ import io.kvorum.model.task.Threads;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.MemberRemoved;
 import io.kvorum.raft.PeerTraffic;
@@ -53,7 +55,6 @@ import io.kvorum.raft.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +85,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningMember implements StateMachineDriver.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
-    /** A marker file that records that this member was removed. */
-    private static final String REMOVED = "removed";
-
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(5);
 
     private final JRaftLogConfig config;
@@ -120,29 +118,32 @@ final class RunningMember implements StateMachineDriver.Listener {
     /** JRaft's name for the leader that this member follows; null if it follows none. */
     private volatile @Nullable PeerId leader;
 
-    private RunningMember(JRaftLogConfig config, StateMachine machine, UnaryOperator<Bytes> answering)
+    private RunningMember(
+            JRaftLogConfig config, MemberFiles stored, StateMachine machine, UnaryOperator<Bytes> answering)
             throws IOException {
         this.config = config;
         this.questions = new StateMachineQueries(answering);
         this.timers = ((TwoThreadTimers) JRaftUtils.raftTimerFactory()).threads();
         this.applier = new StateMachineDriver(config.self(), machine, config.limits(), memberships, this);
-        Files.createDirectories(config.directory());
+        stored.prepare();
         this.space = new DiskSpaceGuard(config.directory(), this::noSpace);
         space.keepReserve();
         this.retention = new LogRetention(config.snapshotEntries(), this::followers, space::usable);
         this.files = new LogFiles(
                 config.directory().resolve("log"), memberships, this::membersSeen, this::failed, space, timers);
-        files.open();
+        files.open(stored.log());
         this.addresses = new AddressBook(config.directory().resolve("addresses"), config.self(), config.advertised());
         this.cluster =
                 new StoredClusterId(config.directory().resolve("cluster"), config.clusterId(), config.initialMembers());
         this.network = new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster);
         this.server = new PeerServer(network);
+        stored.snapshot().ifPresent(this::noteMembers);
         this.name = ownName();
         this.transfers = new SnapshotDirectory.Transfers(
                 name.getEndpoint(),
                 new OutgoingState(config.directory().resolve("outgoing"), machine, timers),
                 new IncomingState(config.directory().resolve("incoming"), space::awaitSpaceForState, timers));
+        retention.postponeWhile(transfers.outgoing()::hasCopy);
         this.node = new MemberNode(PeerRpcFactory.GROUP, name);
         this.leadershipTransfer = new LeadershipTransfer(node, timers);
         this.peerDiscovery = new PeerDiscovery(
@@ -176,13 +177,12 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.availabilityLog = new AvailabilityLog(machine::nameOf, client::connectFailure, System::nanoTime);
     }
 
-    static RunningMember start(JRaftLogConfig config, StateMachine machine, UnaryOperator<Bytes> answering) {
-        if (Files.exists(config.directory().resolve(REMOVED))) {
-            throw new MemberRemoved(config.self());
-        }
+    static RunningMember start(
+            JRaftLogConfig config, MemberFiles stored, StateMachine machine, UnaryOperator<Bytes> answering) {
         try {
-            var member = new RunningMember(config, machine, answering);
+            var member = new RunningMember(config, stored, machine, answering);
             member.run();
+            stored.recordStart(member.clusterId());
             return member;
         } catch (IOException e) {
             throw new LogUnusable(
@@ -194,9 +194,7 @@ final class RunningMember implements StateMachineDriver.Listener {
      * Returns this member's peer ID as it appears in the Raft configuration. The ID contains an address, and the only member of a
      * cluster must still find itself in the configuration after its address has changed.
      */
-    private PeerId ownName() throws IOException {
-        SnapshotDirectory.newest(config.directory().resolve("snapshot"), new RaftOptions())
-                .ifPresent(this::noteMembers);
+    private PeerId ownName() {
         PeerId advertised = PeerName.of(config.self(), config.advertised());
         for (Member member : newestMembers()) {
             PeerId known = PeerName.of(member);
@@ -383,6 +381,10 @@ final class RunningMember implements StateMachineDriver.Listener {
         peerDiscovery.learn(member, address);
     }
 
+    RunningJoin join() {
+        return new RunningJoin(peerDiscovery, transfers.incoming(), applier::applied, applier::isBusy);
+    }
+
     long clusterId() {
         return cluster.id();
     }
@@ -405,11 +407,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         if (!become(new Removed("it is no longer a member: " + reason.getMessage()))) {
             return;
         }
-        try {
-            Files.writeString(config.directory().resolve(REMOVED), "this member was removed from its cluster\n");
-        } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("failed to record that this member was removed");
-        }
+        MemberFiles.recordRemoval(config.directory());
         peerDiscovery.stop();
         proposals.stop(String.valueOf(reason.getMessage()));
         applier.fail("it is no longer a member", reason);
@@ -519,6 +517,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     private void failed(RuntimeException cause) {
         broken(String.valueOf(cause.getMessage()));
         LOG.atError().setCause(cause).log("the Raft log storage failed");
+        MemberDamaged.in(cause).ifPresent(damage -> applier.fail("the Raft log is damaged", damage));
     }
 
     // Callbacks from the applier

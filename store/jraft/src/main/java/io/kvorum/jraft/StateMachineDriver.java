@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.kvorum.files.Directories;
 import io.kvorum.jraft.storage.LogEntryCodec;
-import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.storage.MembershipHistory;
 import io.kvorum.jraft.transfer.StateFiles;
 import io.kvorum.jraft.wire.PeerName;
@@ -23,6 +22,7 @@ import io.kvorum.model.task.Threads;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.StateMachine;
 import java.io.IOException;
@@ -87,6 +87,11 @@ final class StateMachineDriver extends StateMachineAdapter {
 
     LogPosition applied() {
         return applied;
+    }
+
+    /** Returns true during a call to the state machine. */
+    boolean isBusy() {
+        return calls.isLocked();
     }
 
     /** The bytes of all entries since the start, including those that the state already had. */
@@ -259,15 +264,11 @@ final class StateMachineDriver extends StateMachineAdapter {
     }
 
     private void load(Path directory, SnapshotMeta meta) throws IOException {
-        if (!StateFiles.hasState(directory)) {
-            throw new LogUnusable(
-                    ("the Raft log starts after entry %d, but the state machine has only applied entry %d: its data "
-                                    + "was lost or replaced by an older copy. Remove this member from the cluster and rejoin it with "
-                                    + "an empty data directory, or restore a snapshot.")
-                            .formatted(meta.getLastIncludedIndex(), applied.index()));
-        }
-        LogPosition position = StateFiles.position(directory);
         machine.loadSnapshot(StateFiles.state(directory));
+        LogPosition position = machine.applied();
+        if (position.index() < meta.getLastIncludedIndex()) {
+            throw new MemberDamaged(directory, "its state ends with entry " + position.index());
+        }
         applied = position;
         Directories.delete(StateFiles.state(directory));
         LOG.atInfo().addKeyValue("position", position).log("loaded a snapshot from another member");

@@ -2,6 +2,7 @@ package io.kvorum.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.jraft.log.LogRecovery;
 import io.kvorum.jraft.log.LogSizes;
 import io.kvorum.jraft.log.SegmentedLog;
 import io.kvorum.jraft.storage.DiskSpaceGuard;
@@ -86,7 +87,7 @@ class FullDiskSnapshotTest {
         public static void main(String[] arguments) throws Exception {
             Path disk = Path.of(arguments[0]).resolve("log");
             var space = new DiskSpaceGuard(disk, () -> {});
-            SegmentedLog log = SegmentedLog.open(disk.resolve("files"), LogSizes.DEFAULT, _ -> {}, space);
+            SegmentedLog log = SegmentedLog.open(LogRecovery.scan(disk.resolve("files")), LogSizes.DEFAULT, space);
             Path ballast = disk.resolve("ballast");
             fill(ballast);
             Thread resetting = Thread.ofVirtual().start(() -> log.reset(100));

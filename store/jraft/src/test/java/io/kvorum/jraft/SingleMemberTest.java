@@ -8,6 +8,7 @@ import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.Proposal;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -125,7 +126,7 @@ class SingleMemberTest {
     }
 
     @Test
-    void stateMachineBehindTheTruncatedLogIsRejectedWithAdvice() throws Exception {
+    void stateMachineBehindTheTruncatedLogIsRejected() throws Exception {
         var config = TestMember.snapshotEvery(10, config());
         try (var member = TestMember.start(config)) {
             member.awaitLead();
@@ -140,7 +141,7 @@ class SingleMemberTest {
         Files.delete(directory.resolve("state/journal"));
 
         assertThatThrownBy(() -> TestMember.start(config))
-                .isInstanceOf(LogUnusable.class)
+                .isInstanceOf(MemberDamaged.class)
                 .hasMessageContaining("its data was lost");
     }
 

@@ -4,6 +4,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.metrics.Buckets;
 import io.kvorum.model.metrics.Histogram;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,19 @@ import java.util.function.UnaryOperator;
  * An ordered log of entries that all members agree on. Results are delivered to the {@link StateMachine} passed at startup. Thread-safe.
  */
 public interface ReplicatedLog extends AutoCloseable {
+    /** Returns true if an earlier start or a restore left log files. The member's state must then exist too. */
+    default boolean hasFiles() {
+        return false;
+    }
+
+    /**
+     * Checks, before the start and without changing anything, that the log's files are intact and continue the state.
+     *
+     * @param stateFile is reported as damaged if the state is too old for the log
+     * @throws MemberDamaged if the member must not start
+     */
+    default void verify(LogPosition applied, Path stateFile) {}
+
     /** Starts the log without blocking. Entries after {@link StateMachine#applied()} are applied again. */
     void start(StateMachine machine);
 

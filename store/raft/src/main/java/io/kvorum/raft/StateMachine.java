@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The state machine that the log drives. Unless documented otherwise, all calls are sequential and come from one thread of the log. */
 public interface StateMachine {
-    /** The last position whose effect is durable. Called once, at startup. */
+    /** The last position whose effect is durable. Called at startup and after {@link #loadSnapshot}. */
     LogPosition applied();
 
     /**

@@ -1,10 +1,10 @@
 package io.kvorum.member;
 
 import io.kvorum.backend.BackendException;
-import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.host.C2CompilerPriority;
 import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
@@ -43,7 +43,7 @@ public final class Main implements Callable<Integer> {
             member = RunningMember.start(flags);
         } catch (OperatorError
                 | LogUnusable
-                | LogCorrupt
+                | MemberDamaged
                 | BackendException
                 | PkiException
                 | IllegalArgumentException e) {

@@ -7,6 +7,8 @@ import io.kvorum.files.Directories;
 import io.kvorum.model.metrics.Buckets;
 import io.kvorum.model.metrics.Histogram;
 import io.kvorum.raft.LogPosition;
+import io.kvorum.raft.MemberDamaged;
+import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +34,57 @@ public final class CurrentReplica implements AutoCloseable {
     private volatile Replica current;
     private volatile boolean isDefragmenting;
 
-    /** @param damaged is called when corruption is found; must not block */
+    /**
+     * Opens a state that has no Raft log.
+     *
+     * @param damaged is called when corruption is found later; must not block
+     */
     public CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
+        this(config, damaged, null);
+    }
+
+    /**
+     * Opens the state, and verifies it and the log before anything is changed or deleted.
+     *
+     * @throws MemberDamaged if either is damaged, or if they do not match
+     */
+    public CurrentReplica(
+            EngineConfig config, Consumer<BackendException.Corrupt> damaged, @Nullable ReplicatedLog raftLog) {
         this.config = config;
         this.monitoring = new Replica.Monitoring(damaged, new Histogram(Buckets.DISK_SECONDS));
         this.data = new DataDirectory(config.dataDirectory());
-        this.current = Replica.open(data.open(), data.library(), config, monitoring);
+        this.current = open(raftLog != null && raftLog.hasFiles());
+        try {
+            if (raftLog != null) {
+                raftLog.verify(current.durable(), DataDirectory.file(current.directory()));
+            }
+            data.keepOnly(current.directory());
+        } catch (RuntimeException e) {
+            current.close();
+            throw e;
+        }
+    }
+
+    private Replica open(boolean hasLog) {
+        Path directory = data.find();
+        if (!hasLog && data.hasNoDatabase()) {
+            return Replica.open(data.createFirst(), data.library(), config, monitoring);
+        }
+        DataDirectory.requireFile(directory);
+        try {
+            return Replica.open(directory, data.library(), config, monitoring);
+        } catch (BackendException.Corrupt e) {
+            if (hasLog || !data.isNew()) {
+                throw damageIn(directory, e);
+            }
+            log.atWarn().setCause(e).log("the first start was interrupted; creating the database again");
+            return Replica.open(data.createFirst(), data.library(), config, monitoring);
+        }
+    }
+
+    /** Describes corruption of the database in the directory. */
+    public static MemberDamaged damageIn(Path directory, BackendException.Corrupt corruption) {
+        return new MemberDamaged(DataDirectory.file(directory), String.valueOf(corruption.getMessage()), corruption);
     }
 
     public Replica get() {
@@ -74,6 +122,7 @@ public final class CurrentReplica implements AutoCloseable {
      * nothing, so the call may be retried.
      */
     public synchronized void replace(Path snapshot) {
+        DataDirectory.requireFile(snapshot);
         Replica old = current;
         Path fresh = data.newBeside(old.directory());
         Replica opened;
@@ -82,7 +131,7 @@ public final class CurrentReplica implements AutoCloseable {
             opened = Replica.open(fresh, data.library(), config, monitoring);
         } catch (RuntimeException e) {
             discard(fresh);
-            throw e;
+            throw e instanceof BackendException.Corrupt corruption ? damageIn(snapshot, corruption) : e;
         }
         choose(fresh, opened);
         current = opened;

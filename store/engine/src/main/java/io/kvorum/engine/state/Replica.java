@@ -5,6 +5,7 @@ import io.kvorum.backend.Backend;
 import io.kvorum.backend.BackendConfig;
 import io.kvorum.backend.BackendException;
 import io.kvorum.backend.ReadView;
+import io.kvorum.backend.RootPageCheck;
 import io.kvorum.backend.WriteBatch;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.entry.ClusterVersion;
@@ -107,9 +108,11 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    private static Backend openBackend(Path directory, Path library, EngineConfig config) {
+    static Backend openBackend(Path directory, Path library, EngineConfig config) {
         long mapBytes = mapBytes(config.quotaBytes(), DataDirectory.fileBytes(directory));
-        return Backend.open(new BackendConfig(directory, library, mapBytes, TABLES, config.maxViews()));
+        var backendConfig = new BackendConfig(directory, library, mapBytes, TABLES, config.maxViews());
+        RootPageCheck.check(backendConfig);
+        return Backend.open(backendConfig);
     }
 
     /** Returns a map size that lets the file grow even if it exceeds a lowered quota, because deletions need space before they free any. */

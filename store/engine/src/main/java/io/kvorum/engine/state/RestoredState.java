@@ -40,7 +40,8 @@ public final class RestoredState implements AutoCloseable {
      */
     public static RestoredState create(Path dataDirectory, long contentBytes) {
         DataDirectory data = new DataDirectory(dataDirectory);
-        Path directory = data.open();
+        Path directory = data.find();
+        data.keepOnly(directory);
         long mapBytes = Math.max(LEAST_MAP_BYTES, MAP_BYTES_A_BYTE * contentBytes);
         var tables = Arrays.stream(Table.values()).map(Table::text).toList();
         return new RestoredState(Backend.open(new BackendConfig(directory, data.library(), mapBytes, tables, 4)));

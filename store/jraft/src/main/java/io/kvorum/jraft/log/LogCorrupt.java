@@ -1,13 +1,11 @@
 package io.kvorum.jraft.log;
 
+import io.kvorum.raft.MemberDamaged;
 import java.nio.file.Path;
 
 /** The log files have damage that a crash cannot explain. Continuing could lose acknowledged entries, so the member must not start. */
-public final class LogCorrupt extends RuntimeException {
+public final class LogCorrupt extends MemberDamaged {
     LogCorrupt(Path file, long offset, String found) {
-        super(("the Raft log file %s is corrupt at byte %d: %s. Acknowledged entries are damaged, so this "
-                        + "member cannot start. Check the disk; then either remove this member from the cluster and rejoin "
-                        + "it with an empty data directory, or restore a snapshot.")
-                .formatted(file, offset, found));
+        super(file, "the Raft log is corrupt at byte %d: %s".formatted(offset, found));
     }
 }

@@ -1,6 +1,9 @@
 package io.kvorum.jraft.log;
 
+import io.kvorum.files.AtomicFile;
+import io.kvorum.files.Directories;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -9,52 +12,122 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log files at startup, truncates a torn tail and rejects corruption. Single-use and not thread-safe.
+ * Reads the log files at startup and rejects corruption. A separate step cleans up after a crash. Single-use and not thread-safe.
  *
  * <pre>
  *  good records | damage | nothing valid                        torn tail, truncated
  *  good records | damage | valid records of the damaged batch   torn tail, truncated (pages reach the disk out of order)
  *  good records | damage | a valid record of a later batch      corruption: the damaged batch had been synced
  *  damage in a segment that is not the last                     corruption
+ *  the log ends before its {@link SyncedEnd}                    corruption
  * </pre>
  */
-final class LogRecovery {
+public final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
     private final Path directory;
-    private final Consumer<StoredEntry> found;
+    private final List<Segment> segments = new ArrayList<>();
+    private final List<StoredEntry> configurations = new ArrayList<>();
+    private final List<Path> obsolete = new ArrayList<>();
+    private boolean isTorn;
     private long lastBatch;
 
-    LogRecovery(Path directory, Consumer<StoredEntry> found) {
+    private LogRecovery(Path directory) {
         this.directory = directory;
-        this.found = found;
     }
 
-    /** The segments in order, with their entries indexed; empty if there are none. */
-    List<Segment> recover() throws IOException {
-        List<Headed> headed = withoutVoided(headers());
-        List<Segment> segments = new ArrayList<>();
-        for (Headed file : headed) {
-            Segment segment = Segment.open(file.path(), file.header());
-            lastBatch = Math.max(lastBatch, file.header().birth());
-            if (!segments.isEmpty() && segments.getLast().lastIndex() + 1 != segment.firstIndex()) {
-                throw new LogCorrupt(
-                        file.path(),
-                        0,
-                        "it starts with entry %d, but the previous segment ends with entry %d"
-                                .formatted(
-                                        segment.firstIndex(), segments.getLast().lastIndex()));
-            }
-            read(segment, file.equals(headed.getLast()));
-            segments.add(segment);
+    /**
+     * Verifies and indexes all records. Changes nothing and leaves no file open.
+     *
+     * @throws LogCorrupt if the files have damage that a crash cannot explain
+     * @throws UncheckedIOException if the files cannot be read
+     */
+    public static LogRecovery scan(Path directory) {
+        var recovery = new LogRecovery(directory);
+        try {
+            recovery.readSegments();
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not read the Raft log in " + directory, e);
         }
-        return segments;
+        SyncedEnd.read(directory).ifPresent(recovery::checkEnd);
+        return recovery;
+    }
+
+    public boolean hasSegments() {
+        return !segments.isEmpty();
+    }
+
+    public long firstIndex() {
+        return hasSegments() ? segments.getFirst().firstIndex() : 1;
+    }
+
+    public long lastIndex() {
+        return hasSegments() ? segments.getLast().lastIndex() : 0;
+    }
+
+    /** The configuration entries, in order. */
+    public List<StoredEntry> configurations() {
+        return List.copyOf(configurations);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    private void readSegments() throws IOException {
+        List<Headed> headed = withoutVoided(headers());
+        for (Headed file : headed) {
+            lastBatch = Math.max(lastBatch, file.header().birth());
+            long first = file.header().firstIndex();
+            if (hasSegments() && lastIndex() + 1 != first) {
+                throw new LogCorrupt(
+                        segments.getLast().path(),
+                        segments.getLast().end(),
+                        "the next segment starts with entry %d, so this file is truncated or %s is missing"
+                                .formatted(first, Segment.pathOf(directory, lastIndex() + 1)));
+            }
+            try (Segment segment = Segment.open(file.path(), file.header())) {
+                read(segment, file.equals(headed.getLast()));
+                segments.add(segment);
+            }
+        }
+    }
+
+    private void checkEnd(SyncedEnd.Position synced) {
+        if (lastIndex() < synced.index()) {
+            Path file = Segment.pathOf(directory, synced.segment());
+            throw new LogCorrupt(
+                    file,
+                    hasSegments() && segments.getLast().path().equals(file)
+                            ? segments.getLast().end()
+                            : 0,
+                    "it ends with entry %d, but entry %d was synced".formatted(lastIndex(), synced.index()));
+        }
+    }
+
+    /** Deletes obsolete files, truncates a torn tail, and returns the open segments in order. */
+    List<Segment> recover() throws IOException {
+        // A killed process may have left a new segment or its last batch only in the page cache.
+        Directories.sync(directory);
+        if (hasSegments()) {
+            Directories.sync(segments.getLast().path());
+        }
+        for (Path file : obsolete) {
+            AtomicFile.delete(file);
+        }
+        List<Segment> opened = new ArrayList<>();
+        for (Segment segment : segments) {
+            opened.add(segment.reopen());
+        }
+        if (isTorn) {
+            truncateTail(opened.getLast());
+        }
+        return opened;
     }
 
     /** Returns the largest batch number in the records and segment headers. */
@@ -66,14 +139,12 @@ final class LogRecovery {
 
     private List<Headed> headers() throws IOException {
         List<Headed> headers = new ArrayList<>();
-        try (var files = Files.newDirectoryStream(directory)) {
-            for (Path path : files) {
-                String name = path.getFileName().toString();
-                if (name.endsWith(".log.new")) {
-                    Files.delete(path);
-                } else if (name.endsWith(".log")) {
-                    headers.add(new Headed(path, headerOf(directory, path)));
-                }
+        for (String name : Directories.names(directory)) {
+            Path path = directory.resolve(name);
+            if (name.endsWith(".log")) {
+                headers.add(new Headed(path, headerOf(directory, path)));
+            } else if (name.endsWith(".log.new") && !name.equals(SyncedEnd.NAME)) {
+                obsolete.add(path);
             }
         }
         headers.sort(Comparator.comparingLong(headed -> headed.header().firstIndex()));
@@ -92,8 +163,8 @@ final class LogRecovery {
         return header;
     }
 
-    /** Deletes the obsolete segments that a crash during a reset left behind, and returns the others. */
-    private static List<Headed> withoutVoided(List<Headed> headers) throws IOException {
+    /** Records the obsolete segments that a crash during a reset left behind, and returns the others. */
+    private List<Headed> withoutVoided(List<Headed> headers) {
         long voidBelow = headers.stream()
                 .filter(headed -> headed.header().voidsEarlier())
                 .mapToLong(headed -> headed.header().birth())
@@ -102,7 +173,7 @@ final class LogRecovery {
         List<Headed> kept = new ArrayList<>();
         for (Headed headed : headers) {
             if (headed.header().birth() < voidBelow) {
-                Files.delete(headed.path());
+                obsolete.add(headed.path());
             } else {
                 kept.add(headed);
             }
@@ -121,13 +192,14 @@ final class LogRecovery {
             checkOrder(segment, before, record);
             segment.note(record);
             if (record.entry().kind() == StoredEntry.Kind.CONFIGURATION) {
-                found.accept(record.entry());
+                configurations.add(record.entry());
             }
             lastBatch = Math.max(lastBatch, record.batch());
             before = record;
         }
         if (!isZero(bytes, segment.end())) {
             judgeTail(segment, bytes, isLast);
+            isTorn = true;
         }
     }
 
@@ -142,7 +214,7 @@ final class LogRecovery {
         }
     }
 
-    private static void judgeTail(Segment segment, ByteBuffer bytes, boolean isLast) throws IOException {
+    private static void judgeTail(Segment segment, ByteBuffer bytes, boolean isLast) {
         int at = segment.end();
         if (!isLast) {
             throw new LogCorrupt(segment.path(), at, "a record is damaged and later segments follow");
@@ -156,9 +228,12 @@ final class LogRecovery {
                     "entry %d is damaged, but a later batch (entries from %d) is intact"
                             .formatted(damaged, behind.batchBegin()));
         }
+    }
+
+    private static void truncateTail(Segment segment) throws IOException {
         LOG.atWarn()
                 .addKeyValue("file", segment.path())
-                .addKeyValue("offset", at)
+                .addKeyValue("offset", segment.end())
                 .addKeyValue("last-entry", segment.lastIndex())
                 .log(
                         "truncated a torn write at the end of the Raft log: the last write before a crash did not complete");

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -54,6 +53,16 @@ final class Segment implements Closeable {
         }
         AtomicFile.publish(unborn, path);
         return open(path, header);
+    }
+
+    /** Opens the file of a closed segment again, and takes over its index. */
+    Segment reopen() throws IOException {
+        Segment opened = open(path, header);
+        opened.offsets = offsets;
+        opened.terms = terms;
+        opened.count = count;
+        opened.end = end;
+        return opened;
     }
 
     Path path() {
@@ -175,10 +184,11 @@ final class Segment implements Closeable {
         channel.force(true);
     }
 
+    /** Deletes the file durably, because deletions that reach the disk out of order would leave a gap in the log. */
     void delete() {
         try {
             channel.close();
-            Files.deleteIfExists(path);
+            AtomicFile.delete(path);
         } catch (IOException e) {
             throw new UncheckedIOException("could not delete the log file " + path, e);
         }

@@ -7,15 +7,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,7 @@ public final class SegmentedLog implements Closeable {
 
     private final Path directory;
     private final LogSizes sizes;
+    private final SyncedEnd syncedEnd;
     private final DiskFullListener watch;
     /** Guards the index of segments and entries; never held across I/O. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -35,6 +35,8 @@ public final class SegmentedLog implements Closeable {
 
     /** Keeps {@link #dropBefore} from deleting files after {@link #close}, when another instance may have opened them. */
     private final ReentrantLock dropping = new ReentrantLock();
+
+    private final AtomicLong truncations = new AtomicLong();
 
     private boolean isClosed;
     private long firstIndex;
@@ -46,22 +48,20 @@ public final class SegmentedLog implements Closeable {
         this.watch = watch;
         this.directory = directory;
         this.sizes = sizes;
+        this.syncedEnd = new SyncedEnd(directory);
     }
 
     /**
-     * Opens the log in the directory, which is created if missing.
+     * Opens a scanned log. Its directory is created if missing.
      *
-     * @param found receives every configuration entry of the log, in order
      * @param watch is notified while the disk is full, and decides whether a write is retried
-     * @throws LogCorrupt if the files have damage that a crash cannot explain
      * @throws UncheckedIOException if the files cannot be read or written
      */
-    public static SegmentedLog open(
-            Path directory, LogSizes sizes, Consumer<StoredEntry> found, DiskFullListener watch) {
+    public static SegmentedLog open(LogRecovery recovery, LogSizes sizes, DiskFullListener watch) {
+        Path directory = recovery.directory();
         var log = new SegmentedLog(directory, sizes, watch);
         try {
-            Files.createDirectories(directory);
-            var recovery = new LogRecovery(directory, found);
+            Directories.createPrivate(directory);
             for (Segment segment : recovery.recover()) {
                 log.segments.put(segment.firstIndex(), segment);
             }
@@ -73,6 +73,7 @@ public final class SegmentedLog implements Closeable {
             throw new UncheckedIOException("could not open the Raft log in " + directory, e);
         }
         log.firstIndex = log.segments.firstKey();
+        log.recordEnd();
         return log;
     }
 
@@ -109,6 +110,7 @@ public final class SegmentedLog implements Closeable {
 
     /** Returns the entry, or null if the log does not contain it. */
     public @Nullable StoredEntry entry(long index) {
+        long truncationsBefore = truncations.get();
         Segment.Place place = place(index);
         if (place == null) {
             return null;
@@ -117,6 +119,11 @@ public final class SegmentedLog implements Closeable {
             StoredEntry entry = place.segment().read(place).entry();
             Invariant.check(entry.index() == index, "found entry %d where %d was expected", entry.index(), index);
             return entry;
+        } catch (LogCorrupt e) {
+            if (truncations.get() != truncationsBefore) {
+                return entry(index); // the record may have been truncated during the read
+            }
+            throw e;
         } catch (ClosedChannelException e) {
             if (place(index) == null) {
                 return null; // the entry was truncated concurrently
@@ -164,15 +171,21 @@ public final class SegmentedLog implements Closeable {
         changing("append to", () -> {
             List<LogRecord> records = batch(entries);
             ByteBuffer bytes = encoded(records);
-            // Space is allocated before any entry is written, so a full disk leaves the log unchanged.
+            // A retry writes the same bytes at the same offset. On a copy-on-write file system, even preallocated space
+            // can be unavailable.
             Segment segment = watch.retry(() -> {
                 Segment last = segmentForNextBatch();
                 last.makeSpace(bytes.remaining(), sizes.preallocateBytes());
+                last.write(bytes.duplicate());
                 return last;
             });
-            segment.write(bytes);
             locked(() -> records.forEach(segment::note));
+            recordEnd();
         });
+    }
+
+    private void recordEnd() {
+        syncedEnd.advanceTo(segments.lastEntry().getValue());
     }
 
     private Segment segmentForNextBatch() throws IOException {
@@ -245,6 +258,7 @@ public final class SegmentedLog implements Closeable {
             return;
         }
         changing("truncate the end of", () -> {
+            retryWhileFull(syncedEnd::clear);
             var gone = new ArrayList<Segment>();
             locked(() -> {
                 while (segments.lastEntry().getValue().firstIndex() > lastKept) {
@@ -252,9 +266,10 @@ public final class SegmentedLog implements Closeable {
                 }
                 segments.lastEntry().getValue().forgetAfter(lastKept);
             });
+            truncations.incrementAndGet();
             gone.forEach(Segment::delete);
-            Directories.sync(directory);
-            segments.lastEntry().getValue().cutTail();
+            retryWhileFull(segments.lastEntry().getValue()::cutTail);
+            recordEnd();
         });
     }
 
@@ -262,6 +277,7 @@ public final class SegmentedLog implements Closeable {
     public void reset(long nextIndex) {
         Invariant.check(nextIndex > 0, "a log cannot start with entry %d", nextIndex);
         changing("reset", () -> {
+            retryWhileFull(syncedEnd::clear);
             var gone = List.copyOf(segments.values());
             watch.retry(() -> addSegment(nextIndex, true));
             for (Segment segment : gone.reversed()) {
@@ -271,7 +287,7 @@ public final class SegmentedLog implements Closeable {
                     segment.delete();
                 }
             }
-            Directories.sync(directory);
+            recordEnd();
         });
     }
 
@@ -289,6 +305,13 @@ public final class SegmentedLog implements Closeable {
 
     private interface Change {
         void run() throws IOException;
+    }
+
+    private void retryWhileFull(Change change) throws IOException {
+        watch.retry(() -> {
+            change.run();
+            return true;
+        });
     }
 
     private void changing(String what, Change change) {
@@ -324,12 +347,13 @@ public final class SegmentedLog implements Closeable {
         } finally {
             dropping.unlock();
         }
-        for (Segment segment : segments.values()) {
-            try {
+        try {
+            for (Segment segment : segments.values()) {
                 segment.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException("could not close the log file " + segment.path(), e);
             }
+            syncedEnd.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not close the Raft log in " + directory, e);
         }
     }
 }

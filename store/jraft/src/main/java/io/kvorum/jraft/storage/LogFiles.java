@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.kvorum.jraft.log.DiskFullListener;
 import io.kvorum.jraft.log.LogCorrupt;
+import io.kvorum.jraft.log.LogRecovery;
 import io.kvorum.jraft.log.LogSizes;
 import io.kvorum.jraft.log.SegmentedLog;
 import io.kvorum.jraft.log.StoredEntry;
@@ -71,16 +72,11 @@ public final class LogFiles implements LogStorage {
         this.failed = failed;
     }
 
-    /** Reads the log files. Runs before JRaft starts, because the files may contain this member's name in the Raft configuration. */
-    public void open() {
-        log = SegmentedLog.open(
-                directory,
-                LogSizes.DEFAULT,
-                found -> {
-                    recovered.add(found);
-                    note(LogEntryCodec.entry(found));
-                },
-                watch);
+    /** Opens the log files. Runs before JRaft starts, because the files may contain this member's name in the Raft configuration. */
+    public void open(LogRecovery scanned) {
+        log = SegmentedLog.open(scanned, LogSizes.DEFAULT, watch);
+        recovered.addAll(scanned.configurations());
+        recovered.forEach(found -> note(LogEntryCodec.entry(found)));
     }
 
     @Override

@@ -36,11 +36,11 @@ public final class RestoredLog {
             Path mark = snapshot.resolve(StateFiles.MARK);
             StateFiles.writeMark(snapshot);
             var table = new LocalSnapshotMetaTable(new RaftOptions());
-            table.setMeta(SnapshotMeta.newBuilder()
+            table.setMeta(SnapshotMarker.withChecksum(SnapshotMeta.newBuilder()
                     .setLastIncludedIndex(position.index())
                     .setLastIncludedTerm(position.term())
                     .addPeers(PeerName.of(only).toString())
-                    .build());
+                    .build()));
             table.addFile(StateFiles.MARK, LocalFileMeta.getDefaultInstance());
             Path meta = snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
             if (!table.saveToFile(meta.toString())) {

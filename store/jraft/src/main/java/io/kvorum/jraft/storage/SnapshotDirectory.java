@@ -1,14 +1,11 @@
 package io.kvorum.jraft.storage;
 
-import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.kvorum.jraft.transfer.IncomingState;
@@ -17,11 +14,6 @@ import io.kvorum.jraft.transfer.OutgoingState;
 import io.kvorum.jraft.transfer.SentSnapshot;
 import io.kvorum.jraft.transfer.SnapshotDownload;
 import io.kvorum.jraft.wire.PeerClient;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,29 +58,5 @@ public final class SnapshotDirectory extends LocalSnapshotStorage {
     public @Nullable SnapshotReader open() {
         SnapshotReader opened = super.open();
         return opened == null ? null : new SentSnapshot(opened, transfers.outgoing(), transfers.self());
-    }
-
-    /** The metadata of the newest snapshot, read without opening it; empty if there is none. */
-    public static Optional<SnapshotMeta> newest(Path directory, RaftOptions options) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return Optional.empty();
-        }
-        try (var files = Files.list(directory)) {
-            Optional<Path> newest = files.filter(
-                            path -> path.getFileName().toString().startsWith(Snapshot.JRAFT_SNAPSHOT_PREFIX))
-                    .max(Comparator.comparingLong(SnapshotDirectory::indexOf));
-            if (newest.isEmpty()) {
-                return Optional.empty();
-            }
-            var table = new LocalSnapshotMetaTable(options);
-            Path file = newest.get().resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
-            return table.loadFromFile(file.toString()) && table.hasMeta()
-                    ? Optional.of(table.getMeta())
-                    : Optional.empty();
-        }
-    }
-
-    private static long indexOf(Path snapshot) {
-        return Long.parseLong(snapshot.getFileName().toString().substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length()));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.jraft.storage;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
@@ -13,6 +14,11 @@ final class SnapshotFiles extends LocalSnapshotWriter {
     SnapshotFiles(String directory, LocalSnapshotStorage storage, RaftOptions options, DiskFullListener space) {
         super(directory, storage, options);
         this.space = space;
+    }
+
+    @Override
+    public boolean saveMeta(SnapshotMeta meta) {
+        return super.saveMeta(SnapshotMarker.withChecksum(meta));
     }
 
     @Override

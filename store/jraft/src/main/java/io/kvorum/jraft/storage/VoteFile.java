@@ -6,13 +6,11 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
 import com.google.protobuf.UnknownFieldSet;
-import java.io.FileNotFoundException;
+import io.kvorum.files.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,10 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 final class VoteFile implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
-    private static final String NAME = "raft_meta";
-    /** A field that JRaft's own reader ignores. */
-    private static final int CHECKSUM_FIELD = 15;
+    static final String NAME = "raft_meta";
 
+    private final Path directory;
     private final Path file;
     private final DiskSpaceGuard space;
     private long term;
@@ -34,6 +31,7 @@ final class VoteFile implements RaftMetaStorage {
     private boolean isSaved = true;
 
     VoteFile(String directory, DiskSpaceGuard space) {
+        this.directory = Path.of(directory);
         this.file = Path.of(directory, NAME);
         this.space = space;
         space.whenVoteIsRetried(this::retry);
@@ -41,38 +39,26 @@ final class VoteFile implements RaftMetaStorage {
 
     @Override
     public synchronized boolean init(RaftMetaStorageOptions options) {
-        try {
-            Files.createDirectories(file.getParent());
-            StablePBMeta found = new ProtoBufFile(file.toString()).load();
-            if (found != null) {
-                check(found);
-                term = found.getTerm();
-                votedFor.parse(found.getVotedfor());
-            }
-        } catch (FileNotFoundException _) {
-            return true; // this member has never voted
-        } catch (IOException | RuntimeException e) { // JRaft's reader throws arbitrary exceptions for a damaged file
-            throw new LogUnusable(
-                    ("%s, which contains this member's Raft term and vote, cannot be read: %s. A member that lost its "
-                                    + "vote must not vote again: remove it from the cluster and rejoin it with an empty data directory.")
-                            .formatted(file, e.getMessage()),
-                    e);
+        if (Files.exists(file)) {
+            StablePBMeta found = read(file);
+            term = found.getTerm();
+            votedFor.parse(found.getVotedfor());
+        } else {
+            // The file exists before the first vote, so that a missing file means damage.
+            var _ = setTerm(0);
         }
         return true;
     }
 
-    private static void check(StablePBMeta found) throws IOException {
-        List<Integer> promised =
-                found.getUnknownFields().getField(CHECKSUM_FIELD).getFixed32List();
-        if (!promised.isEmpty() && promised.getFirst() != checksum(found.getTerm(), found.getVotedfor())) {
-            throw new IOException("its checksum is wrong");
-        }
+    /** @throws MemberDamaged if the file is missing or damaged */
+    static StablePBMeta read(Path file) {
+        StablePBMeta found = MessageFile.read(file, StablePBMeta.parser());
+        MessageFile.verify(file, found, checksum(found.getTerm(), found.getVotedfor()));
+        return found;
     }
 
-    private static int checksum(long term, String votedFor) {
-        var sum = new CRC32C();
-        sum.update("%d %s".formatted(term, votedFor).getBytes(StandardCharsets.UTF_8));
-        return (int) sum.getValue();
+    private static UnknownFieldSet checksum(long term, String votedFor) {
+        return MessageFile.checksum("%d %s".formatted(term, votedFor).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
@@ -99,15 +85,11 @@ final class VoteFile implements RaftMetaStorage {
     private boolean save() {
         space.makeSpaceForVote();
         try {
-            var sum = UnknownFieldSet.Field.newBuilder()
-                    .addFixed32(checksum(term, votedFor.toString()))
-                    .build();
+            Directories.createPrivate(directory);
             var meta = StablePBMeta.newBuilder()
                     .setTerm(term)
                     .setVotedfor(votedFor.toString())
-                    .setUnknownFields(UnknownFieldSet.newBuilder()
-                            .addField(CHECKSUM_FIELD, sum)
-                            .build())
+                    .setUnknownFields(checksum(term, votedFor.toString()))
                     .build();
             if (!new ProtoBufFile(file.toString()).save(meta, true)) {
                 throw new IOException("the file could not be replaced");

@@ -22,11 +22,8 @@ class SegmentedLogTest {
     @TempDir
     Path directory;
 
-    private final List<StoredEntry> configurations = new ArrayList<>();
-
     private SegmentedLog open() {
-        configurations.clear();
-        return SegmentedLog.open(directory, SMALL, configurations::add, new NoRetry());
+        return SegmentedLog.open(LogRecovery.scan(directory), SMALL, new NoRetry());
     }
 
     private static StoredEntry entry(long index, long term, String text) {
@@ -35,8 +32,16 @@ class SegmentedLogTest {
 
     private Path lastSegment() throws IOException {
         try (var files = Files.list(directory)) {
-            return files.sorted().toList().getLast();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList()
+                    .getLast();
         }
+    }
+
+    /** Simulates a crash before the sync of the last batch was recorded. */
+    private void loseSyncedEnd() throws IOException {
+        Files.delete(directory.resolve(SyncedEnd.NAME));
     }
 
     private static void overwrite(Path file, long offset, byte... bytes) throws IOException {
@@ -61,9 +66,7 @@ class SegmentedLogTest {
         try (var log = open()) {
             log.append(List.of(entry(1, 1, "a"), configuration));
         }
-        try (var _ = open()) {
-            assertThat(configurations).containsExactly(configuration);
-        }
+        assertThat(LogRecovery.scan(directory).configurations()).containsExactly(configuration);
     }
 
     /** Compares seeded random appends, truncations, resets and reopenings with a list. A failure reports the seed. */
@@ -78,13 +81,13 @@ class SegmentedLogTest {
     private static void walk(Path own, long seed) {
         var random = new Random(seed);
         var model = new Model();
-        SegmentedLog log = SegmentedLog.open(own, SMALL, _ -> {}, new NoRetry());
+        SegmentedLog log = SegmentedLog.open(LogRecovery.scan(own), SMALL, new NoRetry());
         try {
             for (int step = 0; step < 120; step++) {
                 switch (random.nextInt(10)) {
                     case 0 -> {
                         log.close();
-                        log = SegmentedLog.open(own, SMALL, _ -> {}, new NoRetry());
+                        log = SegmentedLog.open(LogRecovery.scan(own), SMALL, new NoRetry());
                         model.first = log.firstIndex(); // whole segments are kept
                     }
                     case 1 -> {
@@ -182,7 +185,7 @@ class SegmentedLogTest {
         long begin;
         long end;
         Path file;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
+        try (var log = SegmentedLog.open(LogRecovery.scan(directory), new LogSizes(1 << 20, 0), new NoRetry())) {
             log.append(acknowledged);
             file = lastSegment();
             begin = Files.size(file);
@@ -195,6 +198,7 @@ class SegmentedLogTest {
             // once with the file ending there, and once followed by preallocated zeros
             for (int padding : List.of(0, 64)) {
                 Files.write(file, java.util.Arrays.copyOf(torn, (int) cut + padding));
+                loseSyncedEnd();
                 checkRecovered(acknowledged, last, cut == end, "cut at " + cut + " with " + padding);
             }
         }
@@ -223,12 +227,13 @@ class SegmentedLogTest {
     @Test
     void aHoleInTheLastBatchIsATornWrite() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
+        try (var log = SegmentedLog.open(LogRecovery.scan(directory), new LogSizes(1 << 20, 0), new NoRetry())) {
             log.append(List.of(entry(1, 1, "one")));
             begin = Files.size(lastSegment());
             log.append(List.of(entry(2, 1, "two"), entry(3, 1, "three")));
         }
         overwrite(lastSegment(), begin, new byte[16]);
+        loseSyncedEnd();
         try (var log = open()) {
             assertThat(log.lastIndex()).isEqualTo(1);
             log.append(List.of(entry(2, 2, "again")));
@@ -241,7 +246,7 @@ class SegmentedLogTest {
     @Test
     void damageBeforeALaterBatchIsCorruptionAndStartupFails() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
+        try (var log = SegmentedLog.open(LogRecovery.scan(directory), new LogSizes(1 << 20, 0), new NoRetry())) {
             log.append(List.of(entry(1, 1, "one")));
             begin = Files.size(lastSegment());
             log.append(List.of(entry(2, 1, "two")));
@@ -252,16 +257,15 @@ class SegmentedLogTest {
         assertThatThrownBy(this::open)
                 .isInstanceOfSatisfying(LogCorrupt.class, e -> {
                     assertThat(e).hasMessageContaining("at byte " + begin + ":");
-                    assertThat(e).hasMessageContaining("/00000000000000000001.log is corrupt");
+                    assertThat(e).hasMessageContaining("/00000000000000000001.log is damaged");
                 })
-                .hasMessageContaining("rejoin it")
                 .hasMessageContaining("entry 2 is damaged");
     }
 
     @Test
     void damageAfterATruncatedSuffixIsStillClassifiedCorrectly() throws IOException {
         long begin;
-        try (var log = SegmentedLog.open(directory, new LogSizes(1 << 20, 0), configurations::add, new NoRetry())) {
+        try (var log = SegmentedLog.open(LogRecovery.scan(directory), new LogSizes(1 << 20, 0), new NoRetry())) {
             log.append(List.of(entry(1, 1, "one"), entry(2, 1, "two"), entry(3, 1, "three")));
             log.append(List.of(entry(4, 1, "four")));
             log.truncateSuffix(2);
@@ -270,6 +274,7 @@ class SegmentedLogTest {
         }
         byte[] whole = Files.readAllBytes(lastSegment());
         overwrite(lastSegment(), begin, new byte[8]);
+        loseSyncedEnd();
         try (var log = open()) {
             assertThat(log.lastIndex()).isEqualTo(2);
         }
@@ -279,6 +284,33 @@ class SegmentedLogTest {
         }
         overwrite(lastSegment(), begin, new byte[8]);
         assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class);
+    }
+
+    @Test
+    void lossOfASyncedLastBatchIsCorruptionAndChangesNothing() throws IOException {
+        try (var log = open()) {
+            log.append(List.of(entry(1, 1, "one")));
+        }
+        overwrite(lastSegment(), SegmentHeader.SIZE + LogRecord.HEADER, (byte) 'X');
+        byte[] damaged = Files.readAllBytes(lastSegment());
+
+        assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class).hasMessageContaining("entry 1 was synced");
+        assertThat(lastSegment()).hasBinaryContent(damaged);
+    }
+
+    @Test
+    void syncedEndThatLagsAfterAPowerLossIsValid() throws IOException {
+        byte[] older;
+        try (var log = open()) {
+            log.append(List.of(entry(1, 1, "one")));
+            older = Files.readAllBytes(directory.resolve(SyncedEnd.NAME));
+            log.append(List.of(entry(2, 1, "two")));
+        }
+        Files.write(directory.resolve(SyncedEnd.NAME), older);
+
+        try (var log = open()) {
+            assertThat(log.lastIndex()).isEqualTo(2);
+        }
     }
 
     @Test
@@ -305,7 +337,7 @@ class SegmentedLogTest {
             Files.delete(files.sorted().toList().get(1));
         }
 
-        assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class).hasMessageContaining("the previous segment");
+        assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class).hasMessageContaining(".log is missing");
     }
 
     /** A reset creates the new segment before it deletes the others, so a crash may leave any of them. */
@@ -318,7 +350,8 @@ class SegmentedLogTest {
             }
             Files.createDirectory(kept);
             try (var files = Files.list(directory)) {
-                for (Path path : files.filter(Files::isRegularFile).toList()) {
+                for (Path path :
+                        files.filter(file -> file.toString().endsWith(".log")).toList()) {
                     Files.copy(path, kept.resolve(path.getFileName()));
                 }
             }

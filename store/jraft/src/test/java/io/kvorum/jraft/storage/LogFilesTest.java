@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.kvorum.jraft.Eventually;
+import io.kvorum.jraft.log.LogRecovery;
 import io.kvorum.jraft.log.NoRetry;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class LogFilesTest {
     @BeforeEach
     void writeThreeEntries(@TempDir Path directory) {
         files = new LogFiles(directory, new MembershipHistory(), () -> {}, _ -> {}, new NoRetry(), timers);
-        files.open();
+        files.open(LogRecovery.scan(directory));
         files.appendEntries(List.of(entry(1), entry(2), entry(3)));
     }
 

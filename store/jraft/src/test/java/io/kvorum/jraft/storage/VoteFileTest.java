@@ -9,6 +9,7 @@ import io.kvorum.jraft.TestMember;
 import io.kvorum.jraft.TestProposal;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberDamaged;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ class VoteFileTest {
             Files.write(file, damaged);
             assertThatThrownBy(() -> TestMember.start(config).close())
                     .as("byte %d of %d", at, content.length)
-                    .isInstanceOf(LogUnusable.class);
+                    .isInstanceOf(MemberDamaged.class);
         }
     }
 
