@@ -84,7 +84,7 @@ public final class CurrentReplica implements AutoCloseable {
 
     /** Describes corruption of the database in the directory. */
     public static MemberDamaged damageIn(Path directory, BackendException.Corrupt corruption) {
-        return new MemberDamaged(DataDirectory.file(directory), String.valueOf(corruption.getMessage()), corruption);
+        return new MemberDamaged(DataDirectory.file(directory), corruption.reason(), corruption);
     }
 
     public Replica get() {

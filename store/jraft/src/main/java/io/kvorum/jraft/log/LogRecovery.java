@@ -237,7 +237,14 @@ public final class LogRecovery {
                 .addKeyValue("last-entry", segment.lastIndex())
                 .log(
                         "truncated a torn write at the end of the Raft log: the last write before a crash did not complete");
-        segment.cutTail();
+        try {
+            segment.cutTail();
+        } catch (IOException e) {
+            // On a full disk, the next append repeats the truncation.
+            if (!DiskFullListener.isShortage(e)) {
+                throw e;
+            }
+        }
     }
 
     private static @Nullable LogRecord latestBehind(ByteBuffer bytes, int from) {

@@ -27,6 +27,7 @@ final class Segment implements Closeable {
     private int count;
     private int end = SegmentHeader.SIZE;
     private long allocated;
+    private boolean isCutPending;
 
     private Segment(Path path, SegmentHeader header, FileChannel channel) throws IOException {
         this.path = path;
@@ -179,9 +180,18 @@ final class Segment implements Closeable {
 
     /** Truncates the data after the last known entry, which recovery could otherwise read as valid. */
     void cutTail() throws IOException {
+        isCutPending = true;
         channel.truncate(end);
         allocated = end;
         channel.force(true);
+        isCutPending = false;
+    }
+
+    /** Repeats a truncation that failed on a full disk. */
+    void finishCut() throws IOException {
+        if (isCutPending) {
+            cutTail();
+        }
     }
 
     /** Deletes the file durably, because deletions that reach the disk out of order would leave a gap in the log. */

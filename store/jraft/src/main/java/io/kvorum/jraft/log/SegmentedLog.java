@@ -190,6 +190,7 @@ public final class SegmentedLog implements Closeable {
 
     private Segment segmentForNextBatch() throws IOException {
         Segment last = segments.lastEntry().getValue();
+        last.finishCut();
         return last.end() < sizes.segmentBytes() ? last : addSegment(last.lastIndex() + 1, false);
     }
 
