@@ -104,7 +104,11 @@ public final class EmbeddedEtcd implements ServerStore {
         parts.started("member discovery", EmbeddedStoreStartup.search(config.controlPlane(), member, opened.log()));
         if (join != null) {
             join.takeIn(
-                    config.node().name(), member, EtcdApiStartup.peerUrl(address), EtcdApiStartup.clientUrl(address));
+                    config.node().name(),
+                    member,
+                    EtcdApiStartup.peerUrl(address),
+                    EtcdApiStartup.clientUrl(address),
+                    opened.log().join());
         }
         if (origin == StoreOrigin.NOTHING) {
             awaitFirstEntry();
@@ -184,10 +188,7 @@ public final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public Optional<MemberDamaged> damage() {
-        return Optional.ofNullable(store)
-                .filter(EmbeddedStore::isDamaged)
-                .flatMap(EmbeddedStore::stopReason)
-                .map(reason -> new MemberDamaged(directory(), reason));
+        return store == null ? Optional.empty() : store.damage();
     }
 
     @Override
