@@ -21,7 +21,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Lists a collection and then watches it in a background task, and passes on the undecoded JSON of each object. A broken watch
- * resumes at the last resourceVersion; the collection is listed again only if that version has expired.
+ * resumes at the last resourceVersion; the collection is listed again if that version has expired or the datastore may have been
+ * restored.
  */
 public final class ListWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
@@ -44,6 +45,9 @@ public final class ListWatch implements AutoCloseable {
 
     /** A watch that ends sooner counts as a failure. */
     private static final Duration BRIEF = Duration.ofSeconds(1);
+
+    /** After this many consecutive failures, the servers may have restarted from a backup that reuses resourceVersions. */
+    private static final int OUTAGE_FAILURES = 3;
 
     /**
      * The collection and the form of its objects.
@@ -81,6 +85,10 @@ public final class ListWatch implements AutoCloseable {
     private @Nullable String resourceVersion;
     /** The number of consecutive runs in which the collection was unavailable or the watch was brief. */
     private int failures;
+    /** The number of failed requests since the last successful one. */
+    private int failedRequests;
+    /** Set while the server's history may differ from the one that led to {@link #resourceVersion}. */
+    private boolean mayHaveDiverged;
 
     public ListWatch(KubernetesClient client, Source source, Sink sink) {
         this.client = client;
@@ -109,8 +117,8 @@ public final class ListWatch implements AutoCloseable {
     private void run() throws StreamedGet.Rejected {
         long startedNanos = System.nanoTime();
         try {
-            if (resourceVersion == null) {
-                list();
+            if (resourceVersion == null || mayHaveDiverged) {
+                listUnlessStale();
                 startedNanos = System.nanoTime();
             }
             watch();
@@ -118,18 +126,33 @@ public final class ListWatch implements AutoCloseable {
             if (e instanceof StreamedGet.Rejected rejected && (rejected.code() == 401 || rejected.code() == 403)) {
                 throw rejected;
             }
+            boolean isOverloaded = e instanceof StreamedGet.Rejected rejected && rejected.code() == 429;
+            mayHaveDiverged |= !isOverloaded && ++failedRequests >= OUTAGE_FAILURES;
             LOG.atDebug().addKeyValue("path", source.path()).setCause(e).log("list or watch failed");
         }
         failures = resourceVersion == null || System.nanoTime() - startedNanos < BRIEF.toNanos() ? failures + 1 : 0;
     }
 
+    /** Keeps the known objects instead of those of a server without a quorum, which may be older. */
+    private void listUnlessStale() throws IOException {
+        try {
+            list();
+            mayHaveDiverged = false;
+        } catch (StreamedGet.Stale e) {
+            LOG.atDebug().addKeyValue("path", source.path()).log("ignoring a stale list");
+        }
+    }
+
     private void list() throws IOException {
-        sink.listStarted();
         String token = "";
         JsonNode metadata;
         do {
             String query = "limit=" + PAGE + (token.isEmpty() ? "" : "&continue=" + encode(token));
             byte[] page = task.idle(() -> page(query)); // a page has its own deadline
+            if (token.isEmpty()) {
+                resourceVersion = null;
+                sink.listStarted();
+            }
             int start = JsonSpans.field(page, 0, "metadata");
             if (start == JsonSpans.NONE) {
                 throw new IOException("the response is not a list");
@@ -152,7 +175,7 @@ public final class ListWatch implements AutoCloseable {
     }
 
     private byte[] page(String query) throws IOException {
-        try (InputStream body = open(query, source.listTypes())) {
+        try (InputStream body = open(query, source.listTypes(), resourceVersion == null)) {
             CompletableFuture<Boolean> timeout = abortAfter(PAGE_DEADLINE, body);
             try {
                 byte[] page = body.readNBytes(MAX_PAGE_BYTES);
@@ -170,7 +193,7 @@ public final class ListWatch implements AutoCloseable {
         long seconds = SHORTEST_WATCH.toSeconds() + Math.floorMod(System.nanoTime() / 1000, SHORTEST_WATCH.toSeconds());
         String query =
                 "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + seconds + "&resourceVersion=" + resourceVersion;
-        try (InputStream body = open(query, source.watchTypes())) {
+        try (InputStream body = open(query, source.watchTypes(), true)) {
             CompletableFuture<Boolean> timeout = abortAfter(GRACE.plusSeconds(seconds), body);
             try {
                 task.progressed();
@@ -193,6 +216,7 @@ public final class ListWatch implements AutoCloseable {
             if (e.code() == 410) {
                 resourceVersion = null;
             }
+            mayHaveDiverged |= e.code() == 504; // the server is behind this client
             throw e;
         }
     }
@@ -213,10 +237,11 @@ public final class ListWatch implements AutoCloseable {
         resourceVersion = reached.isEmpty() ? before : reached;
     }
 
-    private InputStream open(String query, String accept) throws IOException {
-        InputStream body =
-                StreamedGet.open(client, source.path() + (source.path().contains("?") ? "&" : "?") + query, accept);
+    private InputStream open(String query, String accept, boolean acceptsStale) throws IOException {
+        InputStream body = StreamedGet.open(
+                client, source.path() + (source.path().contains("?") ? "&" : "?") + query, accept, acceptsStale);
         open = body;
+        failedRequests = 0;
         if (task.isClosed()) {
             abort(body);
         }

@@ -8,6 +8,7 @@ import io.kvorum.http.LocalCall;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** GET requests whose responses are not read into memory whole. Any status but 200 is an IOException. */
 public final class StreamedGet {
@@ -16,7 +17,7 @@ public final class StreamedGet {
 
     /** @throws IOException also if the response is longer than {@code maxBytes} */
     public static String text(KubernetesClient client, String path, int maxBytes) throws IOException {
-        try (InputStream body = open(client, path, "*/*")) {
+        try (InputStream body = open(client, path, "*/*", true)) {
             byte[] bytes = body.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
                 throw new IOException("GET %s: the response is longer than %d bytes".formatted(path, maxBytes));
@@ -27,27 +28,55 @@ public final class StreamedGet {
         }
     }
 
-    /** @throws KubernetesClientException if there is no response */
-    static InputStream open(KubernetesClient client, String path, String accept) throws IOException {
+    /**
+     * Opens a response body.
+     *
+     * @param acceptsStale whether a server without a quorum may respond
+     * @throws KubernetesClientException if there is no response
+     */
+    static InputStream open(KubernetesClient client, String path, String accept, boolean acceptsStale)
+            throws IOException {
         LocalRequest local = LocalRequest.of(client);
         if (local != null) {
             LocalCall.Response response = local.open("GET", path, accept);
-            return checked(path, response.status(), response.body());
+            return checked(
+                    path,
+                    response.status(),
+                    response.body(),
+                    acceptsStale || isCurrent(response.headers().all("Warning")));
         }
         HttpRequest.Builder request = RawRequest.request(client)
                 .uri(RawRequest.uri(client, path))
                 .header("Accept", accept)
                 .forStreaming();
         HttpResponse<InputStream> response = RawRequest.send(client, "GET " + path, request, InputStream.class);
-        return checked(path, response.code(), response.body());
+        return checked(path, response.code(), response.body(), acceptsStale || isCurrent(response.headers("Warning")));
     }
 
-    private static InputStream checked(String path, int code, InputStream body) throws IOException {
+    private static boolean isCurrent(List<String> warnings) {
+        return warnings.stream().noneMatch(warning -> warning.contains("stale read"));
+    }
+
+    private static InputStream checked(String path, int code, InputStream body, boolean isRecentEnough)
+            throws IOException {
         if (code != 200) {
             body.close();
             throw new Rejected(path, code);
         }
+        if (!isRecentEnough) {
+            body.close();
+            throw new Stale(path);
+        }
         return body;
+    }
+
+    /** A response of a server that may have missed changes. */
+    static final class Stale extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Stale(String path) {
+            super("GET %s returned a stale response".formatted(path));
+        }
     }
 
     /** A response with another status than 200. */

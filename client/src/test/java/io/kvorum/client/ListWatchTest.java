@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ListWatchTest {
+    private static final String STALE = "stale ";
+
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> changes = new CopyOnWriteArrayList<>();
 
@@ -42,6 +44,37 @@ class ListWatchTest {
 
         assertThat(requests).containsExactly("list", "watch 5", "list", "list more", "watch 9");
         assertThat(changes).containsExactly("- > a2", "- > b3", "- > c4", "c4 > c8", "- > d9", "b3 > -");
+    }
+
+    @Test
+    void aServerBehindTheClientLeadsToAList() throws Exception {
+        follow(list("9", "", map("a", "8")), "504", list("5", "", map("b", "4")));
+
+        assertThat(requests).containsExactly("list", "watch 9", "list", "watch 5");
+        assertThat(changes).containsExactly("- > a8", "- > b4", "a8 > -");
+    }
+
+    @Test
+    void anOutageLeadsToAListBecauseTheDatastoreMayHaveBeenRestored() throws Exception {
+        follow(list("9", "", map("a", "8")), "503", "503", "503", list("12", "", map("b", "4")));
+
+        assertThat(requests).containsExactly("list", "watch 9", "watch 9", "watch 9", "list", "watch 12");
+        assertThat(changes).containsExactly("- > a8", "- > b4", "a8 > -");
+    }
+
+    @Test
+    void aServerWithoutAQuorumDoesNotRevertTheCache() throws Exception {
+        follow(list("9", "", map("a", "8")), "504", STALE + list("5", ""), "504", list("10", "", map("a", "8")));
+
+        assertThat(requests).containsExactly("list", "watch 9", "list", "watch 9", "list", "watch 10");
+        assertThat(changes).containsExactly("- > a8");
+    }
+
+    @Test
+    void theFirstListNeedsNoQuorum() throws Exception {
+        follow(STALE + list("5", "", map("a", "4")));
+
+        assertThat(changes).containsExactly("- > a4");
     }
 
     @Test
@@ -75,6 +108,14 @@ class ListWatchTest {
                                 : ("list " + exchange.query().first("continue").orElse("")).strip());
             }
             String response = left.poll();
+            if (response != null && response.matches("\\d+")) {
+                exchange.respond(Integer.parseInt(response)).close();
+                return;
+            }
+            if (response != null && response.startsWith(STALE)) {
+                exchange.responseHeaders().add("Warning", "299 - \"stale read: no quorum\"");
+                response = response.substring(STALE.length());
+            }
             try (OutputStream out = exchange.respond(response == null ? 503 : 200)) {
                 if (response == null) {
                     done.countDown();
