@@ -124,8 +124,8 @@
 
   <properties>
     <e2e.groups/>
-    <!-- The long suites: ./dev ha, health, clients, logs, runbook, pages and traefik run them. -->
-    <e2e.excluded>ha | languages | logs | runbook | pages | traefik</e2e.excluded>
+    <!-- The long suites: ./dev runs them. -->
+    <e2e.excluded>damage | disks | ha | languages | logs | pages | power | runbook | traefik</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
     <!-- Test servers run for minutes and are not benchmarked. C2 would take half of their CPU time. -->
     <e2e.jvm>-XX:TieredStopAtLevel=1</e2e.jvm>

@@ -1,6 +1,7 @@
 package io.kvorum.datastore;
 
 import io.kvorum.certificates.NumericTokenCorrection;
+import io.kvorum.engine.state.StoredRevision;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.jraft.storage.RestoredLog;
 import io.kvorum.membership.MemberIdentity;
@@ -13,6 +14,7 @@ import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.Inspection;
 import io.kvorum.snapshot.catalogue.PlainSnapshot;
+import io.kvorum.snapshot.restore.RevisionJump;
 import io.kvorum.snapshot.restore.SnapshotRestore;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.snapshots.restore.BucketDownload;
@@ -42,7 +44,7 @@ public final class ClusterReset {
      * The data that the new cluster starts with.
      *
      * @param snapshot the snapshot to restore: a file, name, name prefix or date; null to keep the server's data
-     * @param resetMembership opens the existing embedded etcd and makes this server its only member
+     * @param resetMembership makes this server the only member of the existing embedded etcd, and prepares a {@link ResetCopy}
      */
     public record Request(@Nullable String snapshot, SnapshotSettings snapshots, Runnable resetMembership) {}
 
@@ -100,6 +102,7 @@ public final class ClusterReset {
             } else {
                 rejectWithoutMembers();
                 request.resetMembership().run();
+                directories.finish(clock.instant());
             }
             AtomicFile.write(directories.resetFlag(), "", "rw-------");
         } else {
@@ -159,8 +162,9 @@ public final class ClusterReset {
     }
 
     private void write(Path snapshot, Path restoring) {
-        Revision reached =
-                SnapshotRestore.into(restoring.resolve("member/state"), snapshot, SnapshotRestore.REVISION_JUMP);
+        Path replaced = StoreOrigin.storeDirectory(config.serverDirectory()).resolve("member/state");
+        var jump = new RevisionJump(StoredRevision.read(replaced).orElse(Revision.ZERO), clock.instant());
+        Revision reached = SnapshotRestore.into(restoring.resolve("member/state"), snapshot, jump);
         MemberIdentity member = makeMember(config, restoring);
         notes.accept(
                 "restored; the new cluster %016x starts at revision %d".formatted(member.clusterId(), reached.value()));

@@ -1,17 +1,21 @@
 package io.kvorum.server.store;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.certificates.ServerCaStore;
 import io.kvorum.controlplane.EmbeddedStoreStartup;
+import io.kvorum.datastore.ResetCopy;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.jraft.JRaftLog;
-import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.raft.LogUnavailable;
+import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.snapshot.StoreContent;
+import io.kvorum.store.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -33,17 +37,37 @@ final class EtcdMembershipReset {
         }
         MemberIdentity member = MemberIdentity.ensure(directory, config.node().name(), null);
         long cluster = new SecureRandom().nextLong();
+        ServerCaStore.repair(config.serverDirectory());
         var certificates = ServerCertificates.open(config.serverDirectory().resolve("tls"), clock);
         try {
             JRaftLog log = EmbeddedStoreStartup.log(
                     config.controlPlane(), certificates, SubjectAltNames.of(config, member), member, StoreOrigin.DISK);
             try (EmbeddedStore store = EmbeddedStoreStartup.open(config.controlPlane(), log, clock)) {
-                store.resetToSelf(cluster, LIMIT);
+                reset(store, cluster);
+                try (var content = new StoreContent(store.freeze())) {
+                    ResetCopy.prepare(config.datastoreSettings(), content, clock.instant());
+                }
             }
-        } catch (LogUnavailable | LogUnusable | LogCorrupt | BackendException e) {
+        } catch (LogUnavailable | LogUnusable | MemberDamaged | BackendException | StoreException e) {
             throw new OperatorError("cannot reset embedded etcd: " + e.getMessage(), e);
         }
         member.movedTo(cluster, directory);
         StoreOrigin.markVoted(directory);
+    }
+
+    /** Waits until the whole log is applied. The limit counts only time without progress. */
+    private static void reset(EmbeddedStore store, long cluster) {
+        while (true) {
+            long applied = store.memberStatus().appliedIndex();
+            try {
+                store.resetToSelf(cluster, LIMIT);
+                store.readBarrier(LIMIT);
+                return;
+            } catch (LogUnavailable | StoreException e) {
+                if (store.memberStatus().appliedIndex() == applied) {
+                    throw e;
+                }
+            }
+        }
     }
 }

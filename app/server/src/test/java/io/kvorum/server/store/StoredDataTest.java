@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,8 @@ class StoredDataTest {
 
     @TempDir
     private Path directory;
+
+    private final Instant started = clock.instant();
 
     private record OpenStore(Store store, ServerFiles files) {}
 
@@ -129,6 +132,34 @@ class StoredDataTest {
                     .containsExactlyElementsOf(expected);
             assertThat(changeSettings(restored.store())).isGreaterThan(saved);
             assertSecretIsReadable(restored);
+        }
+    }
+
+    @Test
+    void repeatedRestoresNeverReuseARevisionEvenIfTheClockStandsStill() throws Exception {
+        unpack("3-sqlite");
+        String[] flags = {"--cluster-reset", "--cluster-reset-restore-path=" + directory.resolve("snapshot.db")};
+
+        Revision first = resetAndWrite(flags);
+        Revision second = resetAndWrite(flags);
+
+        assertThat(second.value()).isGreaterThan(first.value() + 1_000_000);
+    }
+
+    @Test
+    void membershipResetSkipsTheRevisionsThatOtherMembersMayHaveServed() throws Exception {
+        unpack("3-etcd");
+
+        assertThat(resetAndWrite("--cluster-reset").value()).isGreaterThan(1_000_000);
+    }
+
+    private Revision resetAndWrite(String... flags) throws Exception {
+        Files.deleteIfExists(directory.resolve("server/db/reset-flag"));
+        ServerReset.run(config(flags), InstantSource.fixed(started), _ -> {});
+        try (var parts = new ShutdownStack()) {
+            OpenStore restored = open(parts);
+            assertSecretIsReadable(restored);
+            return changeSettings(restored.store());
         }
     }
 

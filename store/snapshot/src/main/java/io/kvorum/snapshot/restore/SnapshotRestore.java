@@ -16,6 +16,7 @@ import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /**
  * Writes the records, leases, users and roles of a snapshot into a new state. Members and alarms are omitted, because they belong to the
@@ -41,6 +42,15 @@ public final class SnapshotRestore {
      * @throws SnapshotDamaged if the file is damaged; the caller must then delete the partial directory
      */
     public static Revision into(Path dataDirectory, Path snapshot, long jump) {
+        return restore(dataDirectory, snapshot, saved -> new Revision(saved.value() + jump));
+    }
+
+    /** Like {@link #into(Path, Path, long)}, for a cluster whose clients may have seen other restores. */
+    public static Revision into(Path dataDirectory, Path snapshot, RevisionJump jump) {
+        return restore(dataDirectory, snapshot, jump::from);
+    }
+
+    private static Revision restore(Path dataDirectory, Path snapshot, UnaryOperator<Revision> jump) {
         try (SnapshotFile file = SnapshotFile.open(snapshot);
                 RestoredState state = RestoredState.create(dataDirectory, Files.size(snapshot))) {
             Revision newest = copyRecords(snapshot, file, state);
@@ -50,8 +60,9 @@ public final class SnapshotRestore {
             file.scan(EtcdBucket.AUTH_ROLES, (name, role) -> state.put(Table.ROLES, NameKey.of(name), role));
             SnapshotMeta facts = file.facts();
             Revision compacted = later(facts.scheduledCompaction(), facts.finishedCompaction());
-            Revision reached = new Revision(later(newest, compacted).value() + jump);
-            Mvcc.compactionFacts(jump == 0 ? compacted : reached, facts.finishedCompaction())
+            Revision saved = later(newest, compacted);
+            Revision reached = jump.apply(saved);
+            Mvcc.compactionFacts(reached.equals(saved) ? compacted : reached, facts.finishedCompaction())
                     .forEach((key, value) -> state.put(Table.META, key, value));
             state.finish(LOG_BEGIN);
             return reached;
