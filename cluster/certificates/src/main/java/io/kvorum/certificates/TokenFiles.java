@@ -127,7 +127,7 @@ public final class TokenFiles {
         try {
             AtomicFile.link(link, Path.of("token"));
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("link", link).setCause(e).log("failed to link the server token");
+            LOG.atWarn().addKeyValue("file", link).setCause(e).log("failed to link the server token");
         }
     }
 }
