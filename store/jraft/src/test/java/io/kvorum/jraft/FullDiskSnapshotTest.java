@@ -88,6 +88,8 @@ class FullDiskSnapshotTest {
             Path disk = Path.of(arguments[0]).resolve("log");
             var space = new DiskSpaceGuard(disk, () -> {});
             SegmentedLog log = SegmentedLog.open(LogRecovery.scan(disk.resolve("files")), LogSizes.DEFAULT, space);
+            // The reset deletes this file first, which would free enough space.
+            Files.createLink(disk.resolve("link"), disk.resolve("files/synced-end.log.new"));
             Path ballast = disk.resolve("ballast");
             fill(ballast);
             Thread resetting = Thread.ofVirtual().start(() -> log.reset(100));
