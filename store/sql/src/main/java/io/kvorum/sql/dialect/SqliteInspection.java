@@ -1,6 +1,5 @@
 package io.kvorum.sql.dialect;
 
-import io.kvorum.sql.table.KineTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -99,8 +98,7 @@ public sealed interface SqliteInspection {
                 return new Lost(
                         hasWal ? "%s with %s holds no cluster".formatted(file, wal) : file + " holds no cluster");
             }
-            var table = new KineTable(connection, dialect);
-            return new Intact(Math.max(table.newest(), table.compacted()), hasWal);
+            return new Intact(revision(statement), hasWal);
         } catch (SQLException e) {
             boolean hasWrongSchema =
                     e instanceof SQLiteException failed && failed.getResultCode() == SQLiteErrorCode.SQLITE_ERROR;
@@ -152,6 +150,14 @@ public sealed interface SqliteInspection {
                 && hasRow(
                         statement,
                         "SELECT 1 FROM kine WHERE name GLOB '/bootstrap/*' OR name GLOB '/registry/*' LIMIT 1");
+    }
+
+    /** Returns the newest revision, whose row a compaction may have deleted. */
+    private static long revision(Statement statement) throws SQLException {
+        try (ResultSet row = statement.executeQuery(
+                "SELECT (SELECT MAX(id) FROM kine), (SELECT MAX(prev_revision) FROM kine WHERE name = 'compact_rev_key')")) {
+            return row.next() ? Math.max(row.getLong(1), row.getLong(2)) : 0;
+        }
     }
 
     private static boolean hasRow(Statement statement, String query) throws SQLException {
