@@ -181,7 +181,7 @@ public final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public void handOverLeadership() {
-        if (store != null) {
+        if (store != null && !store.isDamaged()) { // a damaged member has closed its log
             store.handOverLeadership();
         }
     }
