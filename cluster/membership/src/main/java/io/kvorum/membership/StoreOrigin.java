@@ -1,11 +1,13 @@
 package io.kvorum.membership;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The source of this server's initial store content. */
 public enum StoreOrigin {
@@ -26,7 +28,7 @@ public enum StoreOrigin {
         boolean joins = isToldToJoin || hasKnownServers(serverDirectory);
         boolean hasLog = hasLog(serverDirectory);
         // an interrupted join resumes
-        if (hasLog && (hasVoted(serverDirectory) || !joins)) {
+        if (hasLog && (hasVoted(serverDirectory) || !joins || wasOnlyMember(serverDirectory))) {
             return DISK;
         }
         return joins ? CLUSTER : NOTHING;
@@ -68,5 +70,15 @@ public enum StoreOrigin {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + directory, e);
         }
+    }
+
+    /** A join saves the list of servers only when it is complete, so this holds even if the marker file was lost. */
+    private static boolean wasOnlyMember(Path serverDirectory) {
+        Optional<String> cluster = text(storeDirectory(serverDirectory).resolve("cluster-id"));
+        return cluster.isPresent() && cluster.equals(text(KnownServersFile.in(serverDirectory)));
+    }
+
+    private static Optional<String> text(Path file) {
+        return FileDamage.text(FileDamage.read(file)).map(String::strip);
     }
 }

@@ -42,6 +42,17 @@ class StoreOriginTest {
     }
 
     @Test
+    void onlyMemberStartsFromDiskWithoutItsMarkerFile() throws IOException {
+        writeLog();
+        Files.writeString(directory.resolve("server/cluster"), "00000000000000aa\n\n");
+        Path clusterId = Files.writeString(directory.resolve("server/db/etcd/cluster-id"), "00000000000000aa\n");
+        assertThat(origin(config(JOIN))).isEqualTo(StoreOrigin.DISK);
+
+        Files.writeString(clusterId, "00000000000000bb\n");
+        assertThat(origin(config(JOIN))).as("it is joining another cluster").isEqualTo(StoreOrigin.CLUSTER);
+    }
+
+    @Test
     void interruptedJoinIsResumed() throws IOException {
         writeLog();
 
