@@ -1,7 +1,6 @@
 package io.kvorum.datastore;
 
 import io.kvorum.certificates.NumericTokenCorrection;
-import io.kvorum.engine.state.StoredRevision;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.jraft.storage.RestoredLog;
 import io.kvorum.membership.MemberIdentity;
@@ -163,7 +162,7 @@ public final class ClusterReset {
 
     private void write(Path snapshot, Path restoring) {
         Path replaced = StoreOrigin.storeDirectory(config.serverDirectory()).resolve("member/state");
-        var jump = new RevisionJump(StoredRevision.read(replaced).orElse(Revision.ZERO), clock.instant());
+        var jump = RevisionJump.replacing(replaced, clock.instant());
         Revision reached = SnapshotRestore.into(restoring.resolve("member/state"), snapshot, jump);
         MemberIdentity member = makeMember(config, restoring);
         notes.accept(

@@ -1,6 +1,5 @@
 package io.kvorum.datastore;
 
-import io.kvorum.backend.BackendException;
 import io.kvorum.model.Revision;
 import io.kvorum.snapshot.SnapshotContent;
 import io.kvorum.snapshot.SnapshotWriter;
@@ -35,7 +34,7 @@ public final class ResetCopy {
             Files.delete(snapshot);
             ClusterReset.makeMember(config, restoring);
             directories.complete();
-        } catch (IOException | UncheckedIOException | SnapshotInaccessible | BackendException.NoSpace e) {
+        } catch (IOException | UncheckedIOException | SnapshotInaccessible e) {
             directories.discard();
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())

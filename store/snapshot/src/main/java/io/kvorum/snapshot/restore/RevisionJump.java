@@ -1,6 +1,8 @@
 package io.kvorum.snapshot.restore;
 
+import io.kvorum.engine.state.StoredRevision;
 import io.kvorum.model.Revision;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -16,6 +18,11 @@ public record RevisionJump(Revision replaced, Instant now) {
 
     /** Limits the effect of a wrong clock. Revisions stay below 2^53, so that clients can hold them in floating-point numbers. */
     private static final Duration MAX_AGE = Duration.ofDays(100 * 365);
+
+    /** @param dataDirectory the state that the restore replaces, which may be missing or damaged */
+    public static RevisionJump replacing(Path dataDirectory, Instant now) {
+        return new RevisionJump(StoredRevision.read(dataDirectory).orElse(Revision.ZERO), now);
+    }
 
     /** Returns the revision at which a snapshot of the given revision starts. */
     public Revision from(Revision snapshot) {

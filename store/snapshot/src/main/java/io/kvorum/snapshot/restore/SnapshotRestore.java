@@ -1,5 +1,6 @@
 package io.kvorum.snapshot.restore;
 
+import io.kvorum.backend.BackendException;
 import io.kvorum.engine.state.RestoredState;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.statemachine.Mvcc;
@@ -68,6 +69,8 @@ public final class SnapshotRestore {
             return reached;
         } catch (IOException e) {
             throw new SnapshotInaccessible(snapshot, "read", e);
+        } catch (BackendException.NoSpace e) {
+            throw new SnapshotInaccessible(snapshot, "restore", new IOException(e.getMessage(), e));
         }
     }
 
