@@ -86,10 +86,10 @@ class CatchUpTest {
         TestMember joiner = start(TestMember.voter(2), List.of());
         leader.log.addLearner(joiner.asLearner(), SOON);
         Eventually.until("the copy has begun", copying::isDone);
-try (Join join = joiner.log.join()) {
-long before = join.progress();
-Eventually.until("waiting for the copy counts as progress", () -> join.progress() > before + 2);
-}
+        try (Join join = joiner.log.join()) {
+            long before = join.progress();
+            Eventually.until("waiting for the copy counts as progress", () -> join.progress() > before + 2);
+        }
 
         write(leader, 100, "");
         assertThat(leader.log.readBarrier(SOON)).isGreaterThan(200);
@@ -126,33 +126,33 @@ Eventually.until("waiting for the copy counts as progress", () -> join.progress(
     }
 
     @Test
-void copyStaysUsableWhileItsReceiverRestarts() {
-Member first = TestMember.voter(1);
-TestMember leader = start(first, List.of(first));
-leader.awaitLead();
-write(leader, 100, "");
-var copies = new AtomicInteger();
-var finish = new CompletableFuture<Void>();
-started.add(() -> finish.complete(null));
-leader.machine.beforeCopy = () -> {
-copies.incrementAndGet();
-finish.join();
-};
-Member second = TestMember.voter(2);
-TestMember joiner = start(second, List.of());
-leader.log.addLearner(joiner.asLearner(), SOON);
-Eventually.until("the copy has begun", () -> copies.get() > 0);
-joiner.close();
-finish.complete(null);
-write(leader, 100, "");
+    void copyStaysUsableWhileItsReceiverRestarts() {
+        Member first = TestMember.voter(1);
+        TestMember leader = start(first, List.of(first));
+        leader.awaitLead();
+        write(leader, 100, "");
+        var copies = new AtomicInteger();
+        var finish = new CompletableFuture<Void>();
+        started.add(() -> finish.complete(null));
+        leader.machine.beforeCopy = () -> {
+            copies.incrementAndGet();
+            finish.join();
+        };
+        Member second = TestMember.voter(2);
+        TestMember joiner = start(second, List.of());
+        leader.log.addLearner(joiner.asLearner(), SOON);
+        Eventually.until("the copy has begun", () -> copies.get() > 0);
+        joiner.close();
+        finish.complete(null);
+        write(leader, 100, "");
 
-TestMember restarted = start(second, List.of());
+        TestMember restarted = start(second, List.of());
 
-Eventually.until("the joiner has all entries", LONG, () -> restarted.machine.count() >= 200);
-assertThat(copies).hasValue(1);
-}
+        Eventually.until("the joiner has all entries", LONG, () -> restarted.machine.count() >= 200);
+        assertThat(copies).hasValue(1);
+    }
 
-@Test
+    @Test
     void entriesThatTakeLongerThanTheRequestTimeoutAreSentOnce() throws Exception {
         Member first = TestMember.voter(1);
         TestMember leader = start(first, first.peerAddress(), List.of(first), 10_000);

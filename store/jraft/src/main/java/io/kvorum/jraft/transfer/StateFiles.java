@@ -37,11 +37,6 @@ public final class StateFiles {
         return snapshot.resolve(STATE);
     }
 
-    public static LogPosition position(Path snapshot) throws IOException {
-        String[] words = Files.readString(snapshot.resolve(POSITION)).split(" ");
-        return new LogPosition(Long.parseLong(words[0]), Long.parseLong(words[1]));
-    }
-
     static void writePosition(Path snapshot, LogPosition position) throws IOException {
         Files.writeString(snapshot.resolve(POSITION), position.term() + " " + position.index());
     }
