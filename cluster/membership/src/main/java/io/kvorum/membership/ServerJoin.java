@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -199,18 +198,6 @@ public final class ServerJoin {
      */
     public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl, Join join)
             throws InterruptedException {
-        try (join) {
-            enter(node, member, peerUrl, clientUrl, join::progress);
-        }
-    }
-
-    public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl)
-            throws InterruptedException {
-        enter(node, member, peerUrl, clientUrl, () -> 0);
-    }
-
-    private void enter(String node, MemberIdentity member, String peerUrl, String clientUrl, LongSupplier progress)
-            throws InterruptedException {
         ObjectNode request = JsonMapper.shared().createObjectNode();
         request.put("node", node).put("ID", member.id().toString()).put("name", member.name());
         request.putArray("peerURLs").add(peerUrl);
@@ -218,8 +205,8 @@ public final class ServerJoin {
         byte[] body = request.toString().getBytes(StandardCharsets.UTF_8);
         Set<URI> servers = new LinkedHashSet<>();
         servers.add(cluster.server());
-        try {
-            RetryingRequest.whileProgressing(STALL_LIMIT, progress).send("join the cluster", () -> {
+        try (join) {
+            RetryingRequest.whileProgressing(STALL_LIMIT, join::progress).send("join the cluster", () -> {
                 servers.addAll(otherServers());
                 return enterByAnyOf(servers, body);
             });

@@ -143,8 +143,9 @@ class CatchUpTest {
         leader.log.addLearner(joiner.asLearner(), SOON);
         Eventually.until("the copy has begun", () -> copies.get() > 0);
         joiner.close();
+        write(leader, 30, "");
         finish.complete(null);
-        write(leader, 100, "");
+        write(leader, 70, "");
 
         TestMember restarted = start(second, List.of());
 
