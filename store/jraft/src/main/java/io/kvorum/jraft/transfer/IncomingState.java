@@ -47,6 +47,7 @@ public final class IncomingState {
     private final AtomicBoolean isFailing = new AtomicBoolean();
     private final AtomicLong steps = new AtomicLong();
     private long downloads;
+    private long loggedNanos = System.nanoTime();
 
     public IncomingState(Path directory, Space space, ScheduledExecutorService timers) {
         this.directory = directory;
@@ -128,7 +129,6 @@ public final class IncomingState {
         var chunkSize = new ChunkSize();
         try (var out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             long synced = out.size();
-            long loggedNanos = System.nanoTime();
             boolean isLast = false;
             while (!isLast) {
                 long start = System.nanoTime();
@@ -138,7 +138,7 @@ public final class IncomingState {
                     out.write(bytes);
                     recordStep();
                 }
-                if (start - loggedNanos > LOG_INTERVAL.toNanos()) {
+                if (!chunk.isLast() && start - loggedNanos > LOG_INTERVAL.toNanos()) {
                     loggedNanos = start;
                     LOG.atInfo().addKeyValue("bytes", out.size() + "/" + length).log("receiving the leader's state");
                 }
