@@ -17,8 +17,10 @@ import io.kvorum.mvcc.Operation;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
+import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.StoreException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,10 @@ class JoinTest {
     }
 
     private EmbeddedStore open(Member self, List<Member> initial) {
+        return open(self, initial, log -> log);
+    }
+
+    private EmbeddedStore open(Member self, List<Member> initial, UnaryOperator<ReplicatedLog> wrap) {
         Path own = directory.resolve(self.id().toString());
         JRaftLogConfig config = new JRaftLogConfig(
                 own.resolve("raft"),
@@ -69,7 +76,8 @@ class JoinTest {
                 JRaftLogConfig.Limits.DEFAULT);
         JRaftLog log = JRaftLog.open(config);
         logs.add(log);
-        EmbeddedStore store = EmbeddedStore.open(EngineConfig.in(own.resolve("state")), log, InstantSource.system());
+        EmbeddedStore store =
+                EmbeddedStore.open(EngineConfig.in(own.resolve("state")), wrap.apply(log), InstantSource.system());
         stores.add(store);
         return store;
     }
@@ -193,15 +201,17 @@ class JoinTest {
     void promotionResumesAfterARestartOfAllMembers() {
         Member one = member(1);
         Member two = member(2);
-        EmbeddedStore first = first(one);
-        first.members().add(two.id(), urls(two), false);
         // Leaves the state between the two steps of a promotion: a member record, and no place in the configuration.
-        logs.getLast().remove(two.id(), TIMEOUT);
+        EmbeddedStore first = open(one, List.of(one), JoinTest::withoutLearners);
+        await(() -> first.leadership().isSelf());
+        first.members().add(two.id(), urls(two), false);
         first.close();
         stores.clear();
 
         EmbeddedStore restarted = first(one);
         EmbeddedStore second = open(two, List.of());
+        assertThat(logs.get(1).members()).hasSize(1);
+        assertThat(restarted.members().all()).hasSize(2);
         restarted.members().resumePromotion(two.id());
 
         assertThat(second.members().awaitVote(two.id(), TIMEOUT)).isTrue();
@@ -245,6 +255,13 @@ class JoinTest {
         assertThat(again.members().all()).extracting(ClusterMember::id).containsExactly(one.id());
         assertThat(again.range(range("a"), Consistency.LINEARIZABLE).answer().count())
                 .isEqualTo(1);
+    }
+
+    private static ReplicatedLog withoutLearners(ReplicatedLog log) {
+        return (ReplicatedLog) Proxy.newProxyInstance(
+                ReplicatedLog.class.getClassLoader(),
+                new Class<?>[] {ReplicatedLog.class},
+                (_, method, arguments) -> method.getName().equals("addLearner") ? null : method.invoke(log, arguments));
     }
 
     private static Operation.Range range(String key) {
