@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.Bytes;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,24 @@ class ShortWriteTest {
                 .isInstanceOf(BackendException.Unusable.class)
                 .hasMessageContaining("disk errors");
         assertThat(backend.applied()).isEqualTo(AppliedPosition.START);
+    }
+
+    @Test
+    void diskThatReportsFreeSpaceButRejectsWritesIsFull(@TempDir Path mount) throws Exception {
+        String script = "mount -t tmpfs -o size=64m,nr_inodes=1 tmpfs $0 && echo && read end";
+        Process holder = new ProcessBuilder("unshare", "--mount", "sh", "-c", script, mount.toString()).start();
+        try {
+            Assumptions.assumeTrue(
+                    holder.getInputStream().read() > 0,
+                    "needs the right to mount a file system in a name space of its own");
+            Path disk = Path.of("/proc/" + holder.pid() + "/root" + mount);
+
+            assertThat(BackendException.of(new IOException("short write"), disk))
+                    .isInstanceOf(BackendException.NoSpace.class)
+                    .hasMessageContaining("inodes");
+        } finally {
+            holder.destroyForcibly().waitFor(Duration.ofSeconds(30));
+        }
     }
 
     private void commit() {
