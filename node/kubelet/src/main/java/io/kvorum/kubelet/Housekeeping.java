@@ -73,7 +73,7 @@ final class Housekeeping implements AutoCloseable {
                         .pullImage(
                                 image,
                                 Optional.empty(),
-                                runtime.pullDeadline(config.images().pullDeadline())));
+                                config.images().pullDeadline()));
         LogRotation rotation =
                 new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock);
         RuntimeImages images =

@@ -56,11 +56,7 @@ public final class NodeRuntime implements AutoCloseable {
     /** Long enough for a large image on a slow SD card. */
     private static final Duration SYNC_DEADLINE = Duration.ofMinutes(5);
 
-    /** Limits a registry that sends just enough data to keep a pull alive. */
-    private static final Duration PROGRESSING_PULL_DEADLINE = Duration.ofHours(6);
-
     private final Plan plan;
-    private final boolean detectsStalledPulls;
     /** Set for each new containerd process. */
     private final AtomicBoolean needsRepair = new AtomicBoolean();
 
@@ -113,7 +109,6 @@ public final class NodeRuntime implements AutoCloseable {
         this.plan = plan;
         this.cgroupDriver = host.cgroupDriver();
         this.containerd = new Containerd(settings, plan.programs(), this::onResponding);
-        this.detectsStalledPulls = settings.programs().version().detectsStalledPulls();
         this.cri = new CriClient(plan.paths().containerdSocket(), callMeters);
         this.archives = new ImageArchives(settings, plan.imagesOnDemand());
         Path root = plan.paths().containerdRoot();
@@ -204,6 +199,9 @@ public final class NodeRuntime implements AutoCloseable {
     /** Pods wait only for the first attempt, because they must also run on a node whose disk is too full for an import. */
     private void importImages() {
         boolean isFirst = imported.getCount() > 0;
+        if (needsRepair.get()) {
+            cri.version(); // Postpones the repair until this client has reconnected.
+        }
         boolean isNewProcess = needsRepair.getAndSet(false);
         if (!isNewProcess && (isFirst || !containerd.isUp())) {
             return;
@@ -309,11 +307,6 @@ public final class NodeRuntime implements AutoCloseable {
                 return archives.bringBack(image);
             }
         };
-    }
-
-    /** @param fixed the deadline for a containerd that does not cancel stalled pulls itself */
-    Duration pullDeadline(Duration fixed) {
-        return detectsStalledPulls ? PROGRESSING_PULL_DEADLINE : fixed;
     }
 
     CgroupDriver cgroupDriver() {

@@ -219,7 +219,7 @@ final class PodRuntime implements AutoCloseable {
                 runtime.cri(),
                 runtime.spareImages(),
                 access,
-                runtime.pullDeadline(config.images().pullDeadline()),
+                config.images().pullDeadline(),
                 context.clock());
     }
 

@@ -39,11 +39,6 @@ public record ContainerdVersion(int major, int minor) {
         return major >= 2;
     }
 
-    /** Returns true from containerd 1.7 on, which cancels a pull that receives no data. */
-    public boolean detectsStalledPulls() {
-        return major > 1 || minor >= 7;
-    }
-
     /** Returns true from containerd 1.6 on, which introduced version 1 of the CRI. */
     boolean isSupported() {
         return major > 1 || (major == 1 && minor >= 6);
