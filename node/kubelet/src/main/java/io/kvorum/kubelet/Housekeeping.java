@@ -70,10 +70,7 @@ final class Housekeeping implements AutoCloseable {
         ImageLists lists = new ImageLists(
                 config.paths().images(),
                 image -> runtime.cri()
-                        .pullImage(
-                                image,
-                                Optional.empty(),
-                                config.images().pullDeadline()));
+                        .pullImage(image, Optional.empty(), config.images().pullDeadline()));
         LogRotation rotation =
                 new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock);
         RuntimeImages images =

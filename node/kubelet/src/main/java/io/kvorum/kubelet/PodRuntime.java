@@ -216,11 +216,7 @@ final class PodRuntime implements AutoCloseable {
         var access = new ImagePulls.Access(
                 objects, runtime.registries()::credentialsFor, config.paths().imagePullRecords());
         return new ImagePulls(
-                runtime.cri(),
-                runtime.spareImages(),
-                access,
-                config.images().pullDeadline(),
-                context.clock());
+                runtime.cri(), runtime.spareImages(), access, config.images().pullDeadline(), context.clock());
     }
 
     private PodVolumes podVolumes(ApiObjects objects, ImagePulls pulls) {
