@@ -21,12 +21,21 @@ public final class ImageRecords {
     private static final int MEDIA_TYPE = 1;
     private static final int DIGEST = 2;
 
+    /** Field numbers from {@code content.proto}. */
+    private static final int BLOB = 1;
+
+    private static final int INFO = 1;
+    private static final int LABELS = 5;
+    private static final int KEY = 1;
+
     private final ContainerdService images;
+    private final ContainerdService content;
 
     /** The manifest or image index that a name refers to. */
     public record Target(String mediaType, String digest) {}
 
     public ImageRecords(Channel channel) {
+        this.content = new ContainerdService(channel, "containerd.services.content.v1.Content");
         this.images = new ContainerdService(channel, "containerd.services.images.v1.Images");
     }
 
@@ -60,6 +69,25 @@ public final class ImageRecords {
             return all;
         } catch (StatusRuntimeException failure) {
             throw new CriException("Images.List", failure);
+        }
+    }
+
+    /**
+     * Returns true if all layers of the image are unpacked: containerd then labels its configuration with the top snapshot.
+     *
+     * @throws CriException if containerd does not respond
+     */
+    public boolean isUnpacked(String imageId) {
+        try {
+            UnknownFieldSet answer =
+                    content.call("Info", UnknownFieldSet.newBuilder().addField(BLOB, ContainerdService.field(imageId)));
+            return ContainerdService.messages(ContainerdService.message(answer, INFO), LABELS).stream()
+                    .anyMatch(label -> ContainerdService.text(label, KEY).startsWith("containerd.io/gc.ref.snapshot."));
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                return false;
+            }
+            throw new CriException("Content.Info", failure);
         }
     }
 

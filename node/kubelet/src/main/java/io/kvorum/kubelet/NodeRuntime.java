@@ -113,7 +113,8 @@ public final class NodeRuntime implements AutoCloseable {
         this.archives = new ImageArchives(settings, plan.imagesOnDemand());
         Path root = plan.paths().containerdRoot();
         Command sync = Command.of(SYNC_DEADLINE, "sync", "-f", root.toString());
-        this.imageSync = new ImageSync(root.resolve(ImageSync.FILE), this::imageIds, sync::runOrThrow);
+        this.imageSync = new ImageSync(
+                root.resolve(ImageSync.FILE), this::imageIds, cri.records()::isUnpacked, sync::runOrThrow);
         this.imageRepair = new ImageRepair(settings, cri, archives);
         this.syncTask = imageTask("image-sync").after(IMAGE_CHECK_INTERVAL).build(this::syncImages);
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +28,7 @@ public final class ImageSync {
 
     private final Path list;
     private final Supplier<Set<String>> images;
+    private final Predicate<String> isUnpacked;
     private final Runnable sync;
 
     /**
@@ -34,9 +36,10 @@ public final class ImageSync {
      * @param images the IDs of all images in the runtime
      * @param sync syncs the files of all images to disk, or throws
      */
-    public ImageSync(Path list, Supplier<Set<String>> images, Runnable sync) {
+    public ImageSync(Path list, Supplier<Set<String>> images, Predicate<String> isUnpacked, Runnable sync) {
         this.list = list;
         this.images = images;
+        this.isUnpacked = isUnpacked;
         this.sync = sync;
     }
 
@@ -47,8 +50,10 @@ public final class ImageSync {
 
     /** Syncs new images. */
     public void step() {
-        Set<String> now = Set.copyOf(images.get());
+        Set<String> now = new HashSet<>(images.get());
         Set<String> before = listed().orElse(Set.of());
+        // An import lists an image before it writes the files.
+        now.removeIf(id -> !before.contains(id) && !isUnpacked.test(id));
         if (!before.containsAll(now)) {
             sync.run();
         }

@@ -18,6 +18,7 @@ class ImageSyncTest {
 
     private final Set<String> images = new HashSet<>();
     private boolean isDiskFull;
+    private boolean isUnpacked = true;
     private int syncs;
     private ImageSync sync;
 
@@ -27,12 +28,25 @@ class ImageSyncTest {
     }
 
     private ImageSync afterRestart() {
-        return new ImageSync(directory.resolve("images-on-disk"), () -> images, () -> {
+        return new ImageSync(directory.resolve("images-on-disk"), () -> images, _ -> isUnpacked, () -> {
             if (isDiskFull) {
                 throw new IllegalStateException("disk is full");
             }
             syncs++;
         });
+    }
+
+    @Test
+    void imageIsNotRecordedWhileItIsBeingUnpacked() {
+        ImageSync.begin(directory.resolve(ImageSync.FILE));
+        images.add("sha256:1");
+        isUnpacked = false;
+        sync.step();
+        assertThat(sync.unsure()).containsExactly("sha256:1");
+
+        isUnpacked = true;
+        sync.step();
+        assertThat(sync.unsure()).isEmpty();
     }
 
     @Test

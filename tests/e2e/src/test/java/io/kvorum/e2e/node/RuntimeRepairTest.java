@@ -53,6 +53,7 @@ class RuntimeRepairTest {
                 "the saved image name",
                 LIMIT,
                 () -> run("cat image-names || true").contains(IMAGE));
+        Await.until("a synced image", LIMIT, () -> run("cat images-on-disk").contains("sha256:"));
     }
 
     @Test

@@ -191,10 +191,11 @@ final class Operations {
                 .or(() -> first.request("POST", pods, pod))
                 .orElse("");
         Await.until(
-                "a successful pod with the image",
+                "the end of the pod",
                 Host.LIMIT,
-                () -> current.get().contains("\"Succeeded\""),
+                () -> current.get().matches("(?s).*\"phase\":\"(Succeeded|Failed)\".*"),
                 current);
+        assertThat(current.get()).as("a pod that reads a file of the image").contains("\"Succeeded\"");
     }
 
     private String certificate(String name) {
