@@ -30,7 +30,7 @@ class OffSiteSnapshotsTest {
             """;
 
     @RegisterExtension
-    private static final Lab lab = new Lab("offsite", "10.157.0", 4);
+    private static final Lab lab = new Lab("offs", "10.157.0", 4);
 
     private final ServerCluster cluster = new ServerCluster(lab);
     private final S3Host bucket = new S3Host(lab, "h4", "backups", "us-east-1");
@@ -81,6 +81,10 @@ class OffSiteSnapshotsTest {
 
     private void restoreSelectsTheHighestRevision() {
         SERVERS.reversed().forEach(cluster::stop);
+        // The replaced datastore is damaged, and on a mount point.
+        shell(
+                "h1",
+                "cd /var/lib/rancher/k3s/server/db; find etcd -type f -exec truncate -s 9 {} +; mount --bind etcd etcd");
         assertThat(cluster.kvorum("h1", "server", "--cluster-reset", "--cluster-reset-restore-path=nightly"))
                 .contains("resolves to nightly-h1-");
         cluster.startAgain("h1");
