@@ -4,6 +4,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.CommandFailed;
 import java.io.IOException;
@@ -203,8 +204,7 @@ public final class Containerd implements AutoCloseable {
             if (!unchanged) {
                 AtomicFile.write(file, wanted, "rw-------"); // may contain registry credentials
             }
-            // trim() also removes the zeros that a power failure can leave.
-            if (textOf(settings.paths().crictlConfig()).trim().isEmpty()) {
+            if (FileDamage.isDamagedCopy(FileDamage.read(settings.paths().crictlConfig()), crictlConfig())) {
                 AtomicFile.write(settings.paths().crictlConfig(), crictlConfig(), "rw-r--r--");
             }
             return unchanged;
