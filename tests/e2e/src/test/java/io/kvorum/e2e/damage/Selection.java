@@ -25,9 +25,10 @@ record Selection(Pattern setups, Pattern files, Pattern damages, long seed, int 
         return Pattern.compile(System.getProperty(property, ""), Pattern.CASE_INSENSITIVE);
     }
 
+    /** Omits containerd's databases, in which an undetectable bit flip would cost minutes of waiting for the pod. */
     static Selection sample(long seed, int cases) {
         Pattern all = Pattern.compile("");
-        return new Selection(all, all, all, seed, cases, false);
+        return new Selection(all, Pattern.compile("^(?!.*/containerd/.*\\.db$)"), all, seed, cases, false);
     }
 
     boolean includes(Setup setup) {
