@@ -68,7 +68,7 @@ public final class LeafFiles {
         SecretFile.rejectIfReadableByOthers(keyFile);
         try {
             KeyPair keys = Pem.ownKeyPair(keyFile);
-            List<X509Certificate> chain = Pem.certificates(certificateFile);
+            List<X509Certificate> chain = Pem.completeChain(certificateFile);
             return keys.getPublic().equals(chain.getFirst().getPublicKey())
                     ? Optional.of(new Identity(keys.getPrivate(), chain))
                     : Optional.empty();

@@ -132,6 +132,19 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
+    /** Like {@link #certificates}, but rejects a certificate with a damaged first line, which the parser skips as a comment. */
+    public static List<X509Certificate> completeChain(Path file) {
+        List<X509Certificate> chain = certificates(file);
+        if (read(file)
+                        .lines()
+                        .filter(line -> line.startsWith("-----END CERTIFICATE"))
+                        .count()
+                > chain.size()) {
+            throw new PkiException(file, "contains a damaged certificate");
+        }
+        return chain;
+    }
+
     /** Returns the first key pair in a private key file. The file must be readable only by its owner. */
     public static KeyPair keyPair(Path file) {
         return keyPairs(file).getFirst();

@@ -48,6 +48,18 @@ final class LeafFilesTest {
     }
 
     @Test
+    void chainWithADamagedBoundaryIsNotShortened(@TempDir Path directory) throws IOException {
+        var ca = CertificateAuthority.create("ca", InstantSource.system());
+        var files = new LeafFiles(directory, "leaf");
+        files.ensure(ca, LeafProfile.client("leaf"), Instant.now());
+        Files.writeString(
+                files.certificateFile(),
+                Files.readString(files.certificateFile()).replace("\n-----BEGIN", "\n-----BDGIN"));
+
+        assertThat(files.present()).isEmpty();
+    }
+
+    @Test
     void writeInterruptedAfterTheKeyIsCompleted(@TempDir Path directory) throws IOException {
         var ca = CertificateAuthority.openOrCreate(directory, "ca", "ca", InstantSource.system());
         Files.move(directory.resolve("ca.crt"), directory.resolve("ca.crt.pending"));

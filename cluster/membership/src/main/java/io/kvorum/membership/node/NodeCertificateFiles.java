@@ -42,7 +42,7 @@ final class NodeCertificateFiles {
         }
         try {
             KeyPair keys = Pem.ownKeyPair(keyFile);
-            List<X509Certificate> chain = Pem.certificates(certificateFile);
+            List<X509Certificate> chain = Pem.completeChain(certificateFile);
             X509Certificate leaf = chain.getFirst();
             boolean isOurs = leaf.getPublicKey().equals(keys.getPublic())
                     && Trust.isIntact(chain, List.of(authority))
