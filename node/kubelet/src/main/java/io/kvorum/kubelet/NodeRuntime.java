@@ -114,7 +114,11 @@ public final class NodeRuntime implements AutoCloseable {
         Path root = plan.paths().containerdRoot();
         Command sync = Command.of(SYNC_DEADLINE, "sync", "-f", root.toString());
         this.imageSync = new ImageSync(
-                root.resolve(ImageSync.FILE), this::imageIds, cri.records()::isUnpacked, sync::runOrThrow);
+                root.resolve(ImageSync.FILE),
+                plan.paths().containerdRun().resolve("unrepaired-images"),
+                this::imageIds,
+                cri.records()::isUnpacked,
+                sync::runOrThrow);
         this.imageRepair = new ImageRepair(settings, cri, archives);
         this.syncTask = imageTask("image-sync").after(IMAGE_CHECK_INTERVAL).build(this::syncImages);
     }
@@ -241,7 +245,7 @@ public final class NodeRuntime implements AutoCloseable {
         attempt(imageRepair::forgetMissingBlobs);
         if (isBeforePods && containerd.isFirstSinceBoot()) {
             attempt(imageRepair::removeInterruptedPulls);
-            attempt(() -> imageRepair.remove(imageSync.unsure()));
+            attempt(() -> imageSync.removeUnsure(imageRepair::remove));
             attempt(containerd::markBootHandled);
         }
         if (isBeforePods && plan.network() == PodNetwork.BUILT_IN) {

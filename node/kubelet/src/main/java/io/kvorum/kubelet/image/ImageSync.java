@@ -27,17 +27,21 @@ public final class ImageSync {
     private static final String FIRST_LINE = "# images whose files are on the disk";
 
     private final Path list;
+    private final Path unrepaired;
     private final Supplier<Set<String>> images;
     private final Predicate<String> isUnpacked;
     private final Runnable sync;
 
     /**
      * @param list the file that records the synced images
+     * @param unrepaired a file in {@code /run} for the images whose repair failed; they count as unsynced until the next boot
      * @param images the IDs of all images in the runtime
      * @param sync syncs the files of all images to disk, or throws
      */
-    public ImageSync(Path list, Supplier<Set<String>> images, Predicate<String> isUnpacked, Runnable sync) {
+    public ImageSync(
+            Path list, Path unrepaired, Supplier<Set<String>> images, Predicate<String> isUnpacked, Runnable sync) {
         this.list = list;
+        this.unrepaired = unrepaired;
         this.images = images;
         this.isUnpacked = isUnpacked;
         this.sync = sync;
@@ -48,10 +52,24 @@ public final class ImageSync {
         write(list, Set.of());
     }
 
+    /** Removes images, given their IDs. */
+    public interface Remover {
+        void remove(Set<String> ids) throws IOException;
+    }
+
+    /** Removes the images that may be incomplete. If that fails, the next boot tries again. */
+    public void removeUnsure(Remover remover) throws IOException {
+        Set<String> ids = unsure();
+        write(unrepaired, ids);
+        remover.remove(ids);
+        Files.delete(unrepaired);
+    }
+
     /** Syncs new images. */
     public void step() {
         Set<String> now = new HashSet<>(images.get());
-        Set<String> before = listed().orElse(Set.of());
+        Set<String> before = listed(list).orElse(Set.of());
+        listed(unrepaired).ifPresent(now::removeAll);
         // An import lists an image before it writes the files.
         now.removeIf(id -> !before.contains(id) && !isUnpacked.test(id));
         if (!before.containsAll(now)) {
@@ -64,7 +82,8 @@ public final class ImageSync {
 
     /** The images that a power failure may have left incomplete; empty if there is no record. */
     public Set<String> unsure() {
-        return listed().map(whole -> {
+        return listed(list)
+                .map(whole -> {
                     Set<String> unsure = new HashSet<>(images.get());
                     unsure.removeAll(whole);
                     return unsure;
@@ -72,7 +91,7 @@ public final class ImageSync {
                 .orElse(Set.of());
     }
 
-    private Optional<Set<String>> listed() {
+    private static Optional<Set<String>> listed(Path list) {
         if (Files.notExists(list)) {
             return Optional.empty();
         }

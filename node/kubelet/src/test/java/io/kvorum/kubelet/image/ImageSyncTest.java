@@ -28,12 +28,17 @@ class ImageSyncTest {
     }
 
     private ImageSync afterRestart() {
-        return new ImageSync(directory.resolve("images-on-disk"), () -> images, _ -> isUnpacked, () -> {
-            if (isDiskFull) {
-                throw new IllegalStateException("disk is full");
-            }
-            syncs++;
-        });
+        return new ImageSync(
+                directory.resolve("images-on-disk"),
+                directory.resolve("unrepaired"),
+                () -> images,
+                _ -> isUnpacked,
+                () -> {
+                    if (isDiskFull) {
+                        throw new IllegalStateException("disk is full");
+                    }
+                    syncs++;
+                });
     }
 
     @Test
@@ -95,6 +100,23 @@ class ImageSyncTest {
         assertThat(sync.unsure()).isEmpty();
 
         Files.createFile(directory.resolve("images-on-disk"));
+        assertThat(sync.unsure()).isEmpty();
+    }
+
+    @Test
+    void imageWhoseRepairFailedIsNotRecordedAsSynced() throws IOException {
+        ImageSync.begin(directory.resolve(ImageSync.FILE));
+        images.add("sha256:1");
+        assertThatThrownBy(() -> sync.removeUnsure(_ -> {
+                    throw new IOException("disk is full");
+                }))
+                .hasMessage("disk is full");
+        afterRestart().step();
+        assertThat(sync.unsure()).containsExactly("sha256:1");
+
+        sync.removeUnsure(ids -> ids.forEach(images::remove));
+        images.add("sha256:1");
+        sync.step();
         assertThat(sync.unsure()).isEmpty();
     }
 }
