@@ -50,8 +50,18 @@ final class OrphanedContainers {
                 // containerd deletes the bundle when it starts.
                 unmount(bundles.resolve(id).resolve("rootfs"));
             }
+            unmountImageVolumes();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Their layers are about to be deleted. The kubelet mounts them again for the new sandboxes. */
+    private void unmountImageVolumes() throws IOException {
+        Path pods = settings.paths().pods();
+        for (String pod : Directories.names(pods)) {
+            Path volumes = pods.resolve(pod).resolve("volumes/kubernetes.io~image");
+            Directories.names(volumes).forEach(name -> unmount(volumes.resolve(name)));
         }
     }
 

@@ -44,9 +44,11 @@ class RuntimeRepairTest {
                     spec:
                       containers:
                       - name: web
-                        image: %s
-                        command: [sh, -c, 'trap exit TERM; httpd -f -h /www & wait']
+                        image: %1$s
+                        command: [sh, -c, 'trap exit TERM; httpd -f -h /site/www & wait']
                         ports: [{containerPort: 80, hostPort: 8080}]
+                        volumeMounts: [{name: site, mountPath: /site}]
+                      volumes: [{name: site, image: {reference: "%1$s"}}]
                 """.formatted(IMAGE));
         awaitOneServingContainer();
         Await.until(
