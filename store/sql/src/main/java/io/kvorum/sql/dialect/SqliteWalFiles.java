@@ -21,7 +21,7 @@ import org.sqlite.SQLiteConfig;
  */
 final class SqliteWalFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteWalFiles.class);
-    /** On these file systems, a write to a mapped file needs space, and raises SIGBUS if there is none. */
+    /** These can be full although they report free space. A write to a mapped file then raises SIGBUS. */
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
 
     private static final long NEARLY_FULL_BYTES = 16 << 20;
@@ -53,14 +53,14 @@ final class SqliteWalFiles implements AutoCloseable {
         return config.createConnection(url);
     }
 
-    /** An index in memory locks out other processes, including online backups, so it is used only where the -shm file can fail. */
+    /** An index in memory locks out other processes, including online backups, so it is used only on a full disk. */
     private String chooseUrl() {
         if (canMapIndex()) {
             return "jdbc:sqlite:" + database;
         }
         LOG.atInfo()
                 .addKeyValue("file", database)
-                .log("opening the database exclusively, because its disk is copy-on-write or nearly full; "
+                .log("opening the database exclusively, because its disk is nearly full; "
                         + "back it up with etcd-snapshot save instead of sqlite3");
         return "jdbc:sqlite:" + database.toUri() + "?vfs=unix-excl";
     }
@@ -68,7 +68,8 @@ final class SqliteWalFiles implements AutoCloseable {
     private boolean canMapIndex() {
         try {
             FileStore disk = Files.getFileStore(database);
-            return !COPY_ON_WRITE.contains(disk.type()) && DiskSpace.freeBytes(disk) >= NEARLY_FULL_BYTES;
+            return DiskSpace.freeBytes(disk) >= NEARLY_FULL_BYTES
+                    && !(COPY_ON_WRITE.contains(disk.type()) && DiskSpace.isFull(database.resolveSibling("")));
         } catch (IOException e) {
             return true; // opening the database reports any problem
         }

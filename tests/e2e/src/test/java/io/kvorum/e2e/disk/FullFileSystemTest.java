@@ -87,8 +87,12 @@ class FullFileSystemTest {
 
     @Test
     @Tag("disks")
-    void sqliteOnBtrfs() throws IOException {
-        surviveFullDatabaseDisk("btrfs");
+    void sqliteRestartsOnAFullBtrfs() throws IOException {
+        LoopDisk disk = startOn("btrfs");
+        stop("KILL"); // A running server can crash when btrfs fills; see the known limitations.
+
+        restartWhileFull(disk);
+        resume(disk);
     }
 
     @Test

@@ -26,6 +26,7 @@ final class CommandsTestedElsewhere {
                 "./dev vm")) {
             reasons.put(command, suite);
         }
+        reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");
         reasons.put("./quickstart", "needs five hosts; QuickStartTest runs it with one server");
