@@ -94,7 +94,7 @@ class EmbeddedStoreStartupTest {
     private Store open() throws InterruptedException {
         ServerConfig config = config();
         InstantSource clock = InstantSource.system();
-        ServerCertificates certificates = ServerCertificates.open(directory.resolve("tls"), clock);
+        ServerCertificates certificates = ServerCertificates.open(directory.resolve("server/tls"), clock);
         MemberIdentity member = MemberIdentity.ensure(directory.resolve("server/db/etcd"), "box", null);
         var names = new ServerCertificates.Names(
                 "box",
