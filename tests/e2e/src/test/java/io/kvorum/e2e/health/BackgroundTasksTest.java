@@ -43,6 +43,9 @@ class BackgroundTasksTest {
     /** Ends when its socket is closed. The next request to the agent's kubelet starts it again. */
     private static final String TUNNEL_LISTENER = "node-tunnel-listener";
 
+    /** Ends at its first success. */
+    private static final String FIRST_SNAPSHOT = "snapshot-first";
+
     @RegisterExtension
     private static final Lab LAB = new Lab("faults", "10.177.0", 3);
 
@@ -183,6 +186,7 @@ class BackgroundTasksTest {
         var ended = new TreeSet<>(names);
         send(host, "list", "").lines().forEach(ended::remove);
         ended.remove(TUNNEL_LISTENER);
+        ended.remove(FIRST_SNAPSHOT);
         ended.forEach(name -> problems.add("%s on %s has ended%n".formatted(name, host)));
         return problems;
     }
