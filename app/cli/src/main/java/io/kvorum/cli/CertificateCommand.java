@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.files.Directories;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.CertificateReport.Line;
@@ -241,6 +242,8 @@ final class CertificateCommand implements Runnable {
                 if (Files.exists(key)) {
                     Files.move(key, aside.resolve(name + ".key"));
                 }
+                Directories.sync(aside);
+                Directories.sync(file.toAbsolutePath().resolveSibling(""));
                 out.println("backed up " + file);
             }
             out.println("new certificates are issued within a minute if this node is running, otherwise at its next "

@@ -1,5 +1,6 @@
 package io.kvorum.certificates;
 
+import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.supervisor.BootstrapFiles;
@@ -32,8 +33,8 @@ public final class ServerCaStore {
         afterStep.run();
         for (String leaf : List.of("client-kubelet", "serving-kubelet", "client-kube-proxy")) {
             var files = new LeafFiles(agentDirectory, leaf);
-            Files.deleteIfExists(files.certificateFile());
-            Files.deleteIfExists(files.keyFile());
+            AtomicFile.delete(files.certificateFile());
+            AtomicFile.delete(files.keyFile());
             afterStep.run();
         }
     }
