@@ -94,6 +94,11 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return kubelet.resolve("pods");
     }
 
+    /** The directory of a pod's volumes of one kind, such as {@code image}. */
+    public Path volumes(String podUid, String kind) {
+        return pod(podUid).resolve("volumes").resolve("kubernetes.io~" + kind);
+    }
+
     public Path pod(String uid) {
         return pods().resolve(uid);
     }

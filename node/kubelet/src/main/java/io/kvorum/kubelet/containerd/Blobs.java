@@ -2,14 +2,12 @@ package io.kvorum.kubelet.containerd;
 
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,14 +45,9 @@ record Blobs(Path directory) {
 
     /** Returns true if the blob is small and does not match its digest. */
     boolean isDamaged(String digest) throws IOException {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            return readSmall(digest)
-                    .filter(bytes -> !digest.equals(PREFIX + HexFormat.of().formatHex(sha256.digest(bytes))))
-                    .isPresent();
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return readSmall(digest)
+                .filter(bytes -> !digest.equals(PREFIX + Sha256.hex(bytes)))
+                .isPresent();
     }
 
     /** Returns the digest of a manifest or index, and all digests that it references. Their blobs need not exist. */

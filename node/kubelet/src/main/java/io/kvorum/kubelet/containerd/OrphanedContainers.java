@@ -58,9 +58,8 @@ final class OrphanedContainers {
 
     /** Their layers are about to be deleted. The kubelet mounts them again for the new sandboxes. */
     private void unmountImageVolumes() throws IOException {
-        Path pods = settings.paths().pods();
-        for (String pod : Directories.names(pods)) {
-            Path volumes = pods.resolve(pod).resolve("volumes/kubernetes.io~image");
+        for (String pod : Directories.names(settings.paths().pods())) {
+            Path volumes = settings.paths().volumes(pod, "image");
             Directories.names(volumes).forEach(name -> unmount(volumes.resolve(name)));
         }
     }

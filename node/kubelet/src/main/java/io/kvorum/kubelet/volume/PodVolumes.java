@@ -353,11 +353,7 @@ public final class PodVolumes {
                                 : volume.getProjected() != null
                                         ? "projected"
                                         : volume.getImage() != null ? IMAGE : "empty-dir";
-        return places(paths, pod.getMetadata().getUid(), kind).resolve(volume.getName());
-    }
-
-    private static Path places(NodePaths paths, String podUid, String kind) {
-        return paths.pod(podUid).resolve("volumes").resolve("kubernetes.io~" + kind);
+        return paths.volumes(pod.getMetadata().getUid(), kind).resolve(volume.getName());
     }
 
     /**
@@ -389,7 +385,7 @@ public final class PodVolumes {
     private void deletePodDirectory(String podUid) throws IOException {
         Path folder = paths.pod(podUid);
         unmountAll(folder);
-        for (String volume : names(places(paths, podUid, IMAGE))) {
+        for (String volume : names(paths.volumes(podUid, IMAGE))) {
             ofImages.release(podUid, volume);
         }
         Directories.delete(folder);
@@ -429,7 +425,7 @@ public final class PodVolumes {
 
     private void deleteLocalVolumes(String podUid) throws IOException {
         for (String kind : List.of("configmap", "secret", "downward-api", "projected", "empty-dir")) {
-            Path directory = places(paths, podUid, kind);
+            Path directory = paths.volumes(podUid, kind);
             if (Files.exists(directory)) {
                 unmountAll(directory);
                 Directories.delete(directory);

@@ -24,8 +24,8 @@ public interface DiskFullListener {
                 try {
                     return write.run();
                 } catch (IOException e) {
-                    isShort |= isShortage(e);
-                    if (!isShortage(e) || !waitForSpace(e)) {
+                    isShort |= DiskSpace.isShortage(e);
+                    if (!DiskSpace.isShortage(e) || !waitForSpace(e)) {
                         throw e;
                     }
                 }
@@ -35,10 +35,5 @@ public interface DiskFullListener {
                 spaceAgain(); // also after an interrupt; another writer that still waits reports the shortage again
             }
         }
-    }
-
-    /** Returns true if the failure means that the disk is full. */
-    static boolean isShortage(IOException failure) {
-        return DiskSpace.isShortage(failure);
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.jraft.log;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
+import io.kvorum.model.linux.DiskSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -241,7 +242,7 @@ public final class LogRecovery {
             segment.cutTail();
         } catch (IOException e) {
             // On a full disk, the next append repeats the truncation.
-            if (!DiskFullListener.isShortage(e)) {
+            if (!DiskSpace.isShortage(e)) {
                 throw e;
             }
         }

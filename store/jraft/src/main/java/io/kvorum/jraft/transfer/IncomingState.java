@@ -3,7 +3,7 @@ package io.kvorum.jraft.transfer;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.kvorum.files.Directories;
-import io.kvorum.jraft.log.DiskFullListener;
+import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,7 +94,7 @@ public final class IncomingState {
             }
             return files;
         } catch (IOException e) {
-            if (DiskFullListener.isShortage(e)) {
+            if (DiskSpace.isShortage(e)) {
                 Directories.delete(directory); // the Raft log has priority for the disk space
             }
             throw e;
