@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.StaleReadWarning;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ public final class StreamedGet {
     }
 
     private static boolean isCurrent(List<String> warnings) {
-        return warnings.stream().noneMatch(warning -> warning.contains("stale read"));
+        return warnings.stream().noneMatch(warning -> warning.contains(StaleReadWarning.PREFIX));
     }
 
     private static InputStream checked(String path, int code, InputStream body, boolean isRecentEnough)

@@ -12,6 +12,7 @@ import io.kvorum.apimachinery.table.IncludeObject;
 import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.http.StaleReadWarning;
 import io.kvorum.model.MappedList;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.StoredObject;
@@ -212,8 +213,8 @@ final class ResponseWriter {
         if (staleSince != null) {
             long seconds =
                     Math.max(0, Duration.between(staleSince, clock.instant()).toSeconds());
-            call.warn("stale read: %s; this server was last known to be up to date %d s ago (%s)"
-                    .formatted(registry.outageReason(), seconds, staleSince));
+            call.warn("%s %s; this server was last known to be up to date %d s ago (%s)"
+                    .formatted(StaleReadWarning.PREFIX, registry.outageReason(), seconds, staleSince));
         }
     }
 }
