@@ -189,8 +189,24 @@ public abstract sealed class StoreException extends RuntimeException {
 
     /** The store is stopped or has failed. */
     public static final class Stopped extends StoreException {
+        private final boolean isDamaged;
+
         public Stopped(String reason) {
+            this(reason, false);
+        }
+
+        private Stopped(String reason, boolean isDamaged) {
             super("the datastore is unavailable: " + reason);
+            this.isDamaged = isDamaged;
+        }
+
+        public static Stopped damaged(String reason) {
+            return new Stopped("the database is damaged: " + reason, true);
+        }
+
+        /** Returns true if a SQL database reported damage, which a restart does not repair. */
+        public boolean isDamaged() {
+            return isDamaged;
         }
     }
 }

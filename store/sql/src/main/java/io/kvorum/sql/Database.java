@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,7 @@ final class Database implements AutoCloseable {
     private final Dialect dialect;
     private final ReaderPool readers;
     private final InstantSource clock;
-    private volatile @Nullable String stopReason;
+    private volatile @Nullable Supplier<StoreException.Stopped> stopped;
     private volatile @Nullable String syncFailure;
     private volatile @Nullable Instant awaySince;
     /** The time of the first request since the last response. */
@@ -88,13 +89,13 @@ final class Database implements AutoCloseable {
     }
 
     private StoreException damaged(String reason) {
-        if (stopReason == null) {
-            stopReason = "the database is damaged: " + reason;
+        if (stopped == null) {
+            stopped = () -> StoreException.Stopped.damaged(reason);
             LOG.atError()
                     .addKeyValue("reason", reason)
                     .log("the database is damaged; rejecting all requests until it is restored from a backup");
         }
-        return new StoreException.Stopped("the database is damaged: " + reason);
+        return StoreException.Stopped.damaged(reason);
     }
 
     /**
@@ -110,7 +111,7 @@ final class Database implements AutoCloseable {
             }
         } catch (IOException e) {
             syncFailure = "failed to sync the last writes to disk: " + e.getMessage();
-            stopReason = syncFailure + "; check the disk, then restart the server";
+            stopped = () -> new StoreException.Stopped(syncFailure + "; check the disk, then restart the server");
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to sync the last writes to disk; rejecting all requests until the server restarts");
@@ -122,9 +123,9 @@ final class Database implements AutoCloseable {
     }
 
     void rejectIfStopped() {
-        String reason = stopReason;
-        if (reason != null) {
-            throw new StoreException.Stopped(reason);
+        Supplier<StoreException.Stopped> rejection = stopped;
+        if (rejection != null) {
+            throw rejection.get();
         }
     }
 
@@ -145,8 +146,8 @@ final class Database implements AutoCloseable {
     }
 
     void stop(String reason) {
-        if (stopReason == null) {
-            stopReason = reason;
+        if (stopped == null) {
+            stopped = () -> new StoreException.Stopped(reason);
         }
     }
 
