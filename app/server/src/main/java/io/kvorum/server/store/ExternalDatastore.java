@@ -53,9 +53,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ExternalDatastore implements ServerStore {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalDatastore.class);
-    /** The time to wait for the datastore at startup, because this host may boot before the database host. */
-    private static final Duration CONTACT_LIMIT = Duration.ofMinutes(5);
-
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ServerConfig config;
@@ -133,7 +130,7 @@ public final class ExternalDatastore implements ServerStore {
     }
 
     private <T> T whenItAnswers(Supplier<T> attempt) throws InterruptedException {
-        long end = System.nanoTime() + CONTACT_LIMIT.toNanos();
+        var deadline = new DatastoreDeadline(datastore.name(), System::nanoTime);
         String told = "";
         while (true) {
             try {
@@ -141,9 +138,10 @@ public final class ExternalDatastore implements ServerStore {
             } catch (StoreException e) {
                 rejectStopped();
                 String reason = String.valueOf(e.getMessage());
-                if (System.nanoTime() > end) {
-                    throw new OperatorError("%s has not responded for %d s: %s"
-                            .formatted(datastore.name(), CONTACT_LIMIT.toSeconds(), reason));
+                if (store == null && e instanceof StoreException.Occupied) {
+                    deadline.schemaLocked(reason);
+                } else {
+                    deadline.unavailable(reason);
                 }
                 if (!reason.equals(told)) {
                     LOG.atWarn()
@@ -295,7 +293,7 @@ public final class ExternalDatastore implements ServerStore {
                 store.rejectIfStopped();
             } catch (StoreException.Stopped e) {
                 String reason = String.valueOf(e.getMessage());
-                throw datastore.file() != null && reason.contains("the database is damaged")
+                throw datastore.file() != null && e.isDamaged()
                         ? guard.refusal(datastore.file() + ": " + reason)
                         : new OperatorError(reason, e);
             }
