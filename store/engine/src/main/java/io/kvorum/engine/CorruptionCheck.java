@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +35,13 @@ final class CorruptionCheck implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(CorruptionCheck.class);
     private static final Duration AFTER_ELECTION = Duration.ofSeconds(20);
     private static final Duration EVERY = Duration.ofMinutes(5);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final long SLOWEST_BYTES_PER_SECOND = 2_000_000;
 
     private final ReplicatedLog log;
     private final Maintenance maintenance;
     private final Function<MemberId, String> names;
+    private final LongSupplier sizeBytes;
     private final BackgroundTask task;
     /** Limits concurrent hash computations, because each reads the whole history. Only the leader requests a hash. */
     private final Semaphore hashing = new Semaphore(2);
@@ -48,10 +51,12 @@ final class CorruptionCheck implements AutoCloseable {
     /** The members that differed at the last check. Used only by the task. */
     private List<MemberId> differing = List.of();
 
-    CorruptionCheck(ReplicatedLog log, Maintenance maintenance, Function<MemberId, String> names) {
+    CorruptionCheck(
+            ReplicatedLog log, Maintenance maintenance, Function<MemberId, String> names, LongSupplier sizeBytes) {
         this.log = log;
         this.maintenance = maintenance;
         this.names = names;
+        this.sizeBytes = sizeBytes;
         this.task = BackgroundTask.named("corruption-check")
                 .after(AFTER_ELECTION)
                 .every(() -> isLeading ? EVERY : AFTER_ELECTION)
@@ -126,7 +131,7 @@ final class CorruptionCheck implements AutoCloseable {
         ByteWriter question = new ByteWriter(16);
         question.number(own.upTo().value());
         try {
-            Bytes answer = log.ask(member, question.toBytes(), TIMEOUT);
+            Bytes answer = log.ask(member, question.toBytes(), timeout());
             if (answer.isEmpty()) {
                 return null;
             }
@@ -138,6 +143,15 @@ final class CorruptionCheck implements AutoCloseable {
         } catch (LogUnavailable e) {
             return null;
         }
+    }
+
+    /**
+     * Grows with the database, because a member reports no progress. Waiting beyond the interval is useless: the API server compacts as
+     * often by default, and hashes from before and after a compaction cannot be compared.
+     */
+    private Duration timeout() {
+        Duration timeout = SHORTEST_TIMEOUT.plusSeconds(sizeBytes.getAsLong() / SLOWEST_BYTES_PER_SECOND);
+        return timeout.compareTo(EVERY) < 0 ? timeout : EVERY;
     }
 
     /** Handles the leader's hash request. Returns empty bytes if this member cannot compute the hash. */

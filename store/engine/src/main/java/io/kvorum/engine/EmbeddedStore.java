@@ -147,7 +147,8 @@ public final class EmbeddedStore implements Store {
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
-        corruptionCheck = new CorruptionCheck(log, maintenance, applier::nameOf);
+        corruptionCheck = new CorruptionCheck(
+                log, maintenance, applier::nameOf, () -> currentReplica.get().sizeBytes());
         log.answerWith(question -> ClusterVersion.answer(question)
                 .or(() -> spaceMaintenance.defragmenter().answer(question))
                 .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))

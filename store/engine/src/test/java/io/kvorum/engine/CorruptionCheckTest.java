@@ -78,6 +78,16 @@ class CorruptionCheckTest {
         }
     }
 
+    @Test
+    void membersGetMoreTimeToHashALargeDatabase() {
+        try (TestStore script = written()) {
+            Answers others = new Answers().with(SECOND, script, 1).with(THIRD, script, 0);
+            others.hashTime = Duration.ofMinutes(2);
+            assertThat(check(script, others, 1 << 20)).isEmpty();
+            assertThat(check(script, others, 1 << 30)).containsExactly(SECOND);
+        }
+    }
+
     private TestStore written() {
         TestStore script = TestStore.in(directory);
         script.put("a", "1");
@@ -86,7 +96,12 @@ class CorruptionCheckTest {
     }
 
     private static List<MemberId> check(TestStore script, Answers others) {
-        try (CorruptionCheck check = new CorruptionCheck(others, script.store().maintenance(), String::valueOf)) {
+        return check(script, others, 0);
+    }
+
+    private static List<MemberId> check(TestStore script, Answers others, long sizeBytes) {
+        try (CorruptionCheck check =
+                new CorruptionCheck(others, script.store().maintenance(), String::valueOf, () -> sizeBytes)) {
             return check.check();
         }
     }
@@ -95,6 +110,7 @@ class CorruptionCheckTest {
     private static final class Answers implements ReplicatedLog {
         private final Map<MemberId, Integer> hashes = new HashMap<>();
         private long compacted;
+        private Duration hashTime = Duration.ZERO;
 
         Answers with(MemberId member, TestStore script, int change) {
             hashes.put(
@@ -105,6 +121,9 @@ class CorruptionCheckTest {
 
         @Override
         public Bytes ask(MemberId member, Bytes question, Duration deadline) {
+            if (deadline.compareTo(hashTime) < 0) {
+                throw new LogUnavailable("timed out");
+            }
             Integer hash = hashes.get(member);
             if (hash == null) {
                 throw new LogUnavailable("off");
