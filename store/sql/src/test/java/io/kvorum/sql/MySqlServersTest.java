@@ -97,6 +97,31 @@ class MySqlServersTest extends SharedDatabase {
                 .hasMessageContaining("Access denied");
     }
 
+    /** The driver drops the error code after a switch of the authentication method, which MariaDB requests for a second password. */
+    @Test
+    void loginErrorsDoNotDependOnTheServersLanguage() throws SQLException {
+        MySqlServer server = (MySqlServer) server();
+        try (Connection connection =
+                        new MySqlDialect(MySqlServer.at("root@unix(" + server.socket() + ")/mysql")).connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE USER german@'%' IDENTIFIED BY 'secret'");
+            statement.execute("/*M! ALTER USER german@'%' IDENTIFIED VIA mysql_native_password USING PASSWORD('other')"
+                    + " OR mysql_native_password USING PASSWORD('secret') */");
+            statement.execute("GRANT ALL ON *.* TO german@'%'");
+            statement.execute("SET GLOBAL lc_messages = 'de_DE', SESSION wait_timeout = 600");
+            try (Store store =
+                    SqlStore.open(server.nextDatabase("german:secret"), SqlSettings.DEFAULT, InstantSource.system())) {
+                assertThat(store.status().revision()).isEqualTo(new Revision(1));
+                assertThatThrownBy(() -> SqlStore.open(
+                                server.nextDatabase("german:wrong"), SqlSettings.DEFAULT, InstantSource.system()))
+                        .isInstanceOf(OperatorError.class)
+                        .hasMessageContaining("Benutzer");
+            } finally {
+                statement.execute("SET GLOBAL lc_messages = 'en_US'");
+            }
+        }
+    }
+
     @Test
     void connectsThroughTheLocalSocket() throws SQLException {
         MySqlServer server = (MySqlServer) server();

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.mariadb.r2dbc.api.MariadbConnection;
 import org.mariadb.r2dbc.api.MariadbResult;
 import org.mariadb.r2dbc.api.MariadbStatement;
+import org.mariadb.r2dbc.message.flow.AuthenticationFlow;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -38,9 +39,6 @@ final class MySqlConnection implements InvocationHandler {
     private static final String BROKEN = "08S01";
     /** The error code of errors that originate in the driver. */
     private static final int DRIVERS_OWN = 9000;
-
-    static final int DATABASE_MISSING = 1049;
-    private static final int REFUSED = 1045;
 
     private final MariadbConnection connection;
     private final Duration limit;
@@ -84,7 +82,7 @@ final class MySqlConnection implements InvocationHandler {
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             first = cause instanceof R2dbcException said ? said : first;
         }
-        int number = number(first);
+        int number = first.getErrorCode();
         boolean isFromServer = number > 0 && number != DRIVERS_OWN;
         return new SQLException(
                 first.getMessage(),
@@ -94,15 +92,19 @@ final class MySqlConnection implements InvocationHandler {
     }
 
     /**
-     * Returns the error code of a failure. If MySQL requested another authentication method, the driver passes on MySQL's error message
-     * without the code.
+     * Returns true if the server rejected a login and the error code is unknown. If the server requested another authentication method,
+     * the driver passes on only the message, which may be translated. Only its origin distinguishes it from a broken connection.
      */
-    private static int number(R2dbcException failure) {
-        String said = String.valueOf(failure.getMessage());
-        if (failure.getErrorCode() != 0) {
-            return failure.getErrorCode();
+    static boolean isLoginRejected(SQLException failure) {
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof R2dbcNonTransientResourceException error && error.getSqlState() == null) {
+                StackTraceElement[] frames = error.getStackTrace();
+                if (frames.length > 0 && frames[0].getClassName().startsWith(AuthenticationFlow.class.getName())) {
+                    return true;
+                }
+            }
         }
-        return said.startsWith("Unknown database") ? DATABASE_MISSING : said.startsWith("Access denied") ? REFUSED : 0;
+        return false;
     }
 
     @Override

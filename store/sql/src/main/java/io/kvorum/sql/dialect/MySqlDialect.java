@@ -31,6 +31,7 @@ public final class MySqlDialect implements Dialect {
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
 
     private static final long LOOK_EVERY_MILLIS = 100;
+    private static final int DATABASE_MISSING = 1049;
     private static final Set<Integer> FULL = Set.of(3, 1021, 1041, 1114);
     private static final Set<Integer> DAMAGED = Set.of(1034, 1035, 1194, 1195, 1712);
     private static final Set<Integer> LOCKED = Set.of(1205, 1213, 3024, 3572);
@@ -98,13 +99,16 @@ public final class MySqlDialect implements Dialect {
         try {
             return connect(address.database(), SCHEMA_LIMIT);
         } catch (SQLException e) {
-            if (e.getErrorCode() != MySqlConnection.DATABASE_MISSING) {
+            if (e.getErrorCode() != DATABASE_MISSING && !MySqlConnection.isLoginRejected(e)) {
                 throw e;
             }
             try (Connection connection = connect(null, address.timeouts().call());
                     Statement statement = connection.createStatement()) {
                 statement.execute(
                         "CREATE DATABASE IF NOT EXISTS `" + address.database().replace("`", "``") + "`");
+            } catch (SQLException again) {
+                // Without the SQL state of a broken connection, a rejected account stops the startup.
+                throw MySqlConnection.isLoginRejected(again) ? new SQLException(again.getMessage(), again) : again;
             }
             return connect(address.database(), SCHEMA_LIMIT);
         }
