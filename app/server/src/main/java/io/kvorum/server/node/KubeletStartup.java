@@ -39,7 +39,8 @@ import javax.net.ssl.X509TrustManager;
 public final class KubeletStartup {
     public static final int KUBELET_PORT = 10250;
     private static final int HEALTH_PORT = 10248;
-    private static final Duration PULL_LIMIT = Duration.ofMinutes(5);
+    /** Allows for a large image on a slow link. containerd cancels a pull that receives no data for five minutes. */
+    private static final Duration PULL_LIMIT = Duration.ofHours(12);
 
     /** API clients of the kubelet and the service proxy. */
     public record Clients(KubernetesClient node, KubernetesClient proxy) {}

@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Pulls images according to each container's pull policy. Pulls run on separate threads, two at a time, so that a slow registry never
- * blocks a pod worker. Thread-safe.
+ * Pulls images according to each container's pull policy. Pulls run on separate threads, limited by {@link PullSlots}, so that a slow
+ * registry never blocks a pod worker. Thread-safe.
  */
 public final class ImagePulls {
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(10);
@@ -50,7 +50,7 @@ public final class ImagePulls {
     private final PullRecords records;
     private final Duration deadline;
     private final InstantSource clock;
-    private final Semaphore turns = new Semaphore(2);
+    private final PullSlots slots = new PullSlots(Duration.ofMinutes(5));
     /** The image pulls, at most one per container on this node. An entry is removed when its result is read or its pod is removed. */
     private final Map<Request, Pull> pulls = new ConcurrentHashMap<>();
 
@@ -161,9 +161,9 @@ public final class ImagePulls {
         Threads.start("pull-" + request.image(), () -> {
             Pull result = null;
             try {
-                result = pull(pod, request.image(), present, failures);
+                result = pull(pod, request, present, failures);
             } finally {
-                pulls.put(request, result != null ? result : failed(request.image(), "internal error", failures));
+                pulls.replace(request, result != null ? result : failed(request.image(), "internal error", failures));
                 whenDone.ended();
             }
         });
@@ -179,21 +179,27 @@ public final class ImagePulls {
         return records.allows(image.getId(), pod.getMetadata().getNamespace(), () -> credentials.of(pod, name));
     }
 
-    private Pull pull(Pod pod, String image, Optional<Image> present, int failures) {
+    private Pull pull(Pod pod, Request request, Optional<Image> present, int failures) {
         Instant start = clock.instant();
+        String image = request.image();
         boolean imported =
                 present.filter(there -> there.getRepoDigestsCount() == 0).isPresent();
-        boolean turn = false;
+        PullSlots.Slot slot;
         try {
-            turns.acquire();
-            turn = true;
+            slot = slots.acquire(pod.getMetadata().getNamespace(), () -> pulls.containsKey(request));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return failed(image, "interrupted", failures);
+        }
+        try {
             Instant pullStart = clock.instant();
             // Use the bundled image even with the pull policy Always, because the registry has K3s's own image under
             // this name.
             if (spare.bring(image)) {
                 return new Pull.Done("Image \"%s\" was imported from the images bundled with Kvorum".formatted(image));
             }
-            pullAndRecord(pod, image, present, imported ? TIMEOUT_WITH_SPARE : deadline);
+            Duration timeout = imported ? TIMEOUT_WITH_SPARE : deadline;
+            pullAndRecord(pod, image, present, auth -> slot.run(() -> cri.pullImage(image, auth, timeout)));
             Instant end = clock.instant();
             return new Pull.Done("Successfully pulled image \"%s\" in %s (%s including waiting). Image size: %d bytes."
                     .formatted(
@@ -215,16 +221,11 @@ public final class ImagePulls {
                         "Image \"%s\" could not be pulled and was imported again from this node's image archives"
                                 .formatted(image));
             }
-            return failed(image, failure.reason(), failures);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return failed(image, "interrupted", failures);
+            return failed(image, slot.cancellationReason().orElse(failure.reason()), failures);
         } catch (RuntimeException failure) {
             return failed(image, String.valueOf(failure.getMessage()), failures);
         } finally {
-            if (turn) {
-                turns.release();
-            }
+            slot.close();
         }
     }
 
@@ -235,10 +236,10 @@ public final class ImagePulls {
                 : BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString() + "s";
     }
 
-    private void pullAndRecord(Pod pod, String image, Optional<Image> present, Duration time) {
+    private void pullAndRecord(Pod pod, String image, Optional<Image> present, Consumer<Optional<AuthConfig>> puller) {
         List<AuthConfig> ofPod = credentials.of(pod, image);
         if (ofPod.isEmpty()) {
-            bring(image, nodeAttempts(image), time);
+            bring(nodeAttempts(image), puller);
             cri.imageStatus(image).ifPresent(pulled -> records.pulledByNode(pulled.getId()));
             return;
         }
@@ -249,8 +250,8 @@ public final class ImagePulls {
             records.begin(image, namespace);
         }
         try {
-            AuthConfig used = bring(image, ofPod.stream().map(Optional::of).toList(), time)
-                    .orElseThrow();
+            AuthConfig used =
+                    bring(ofPod.stream().map(Optional::of).toList(), puller).orElseThrow();
             cri.imageStatus(image)
                     .map(Image::getId)
                     .ifPresent(id -> records.pulledWith(used, id, namespace, before.contains(id)));
@@ -272,10 +273,11 @@ public final class ImagePulls {
     }
 
     /** Tries the credentials in order, as long as the registry is reachable and rejects them. */
-    private Optional<AuthConfig> bring(String image, List<Optional<AuthConfig>> attempts, Duration time) {
+    private static Optional<AuthConfig> bring(
+            List<Optional<AuthConfig>> attempts, Consumer<Optional<AuthConfig>> puller) {
         for (Optional<AuthConfig> attempt : attempts.subList(0, attempts.size() - 1)) {
             try {
-                cri.pullImage(image, attempt, time);
+                puller.accept(attempt);
                 return attempt;
             } catch (CriException rejected) {
                 if (rejected.kind() != CriException.Kind.FAILED && rejected.kind() != CriException.Kind.NOT_FOUND) {
@@ -283,7 +285,7 @@ public final class ImagePulls {
                 }
             }
         }
-        cri.pullImage(image, attempts.getLast(), time);
+        puller.accept(attempts.getLast());
         return attempts.getLast();
     }
 
