@@ -82,8 +82,7 @@ public final class BootstrapFiles {
             ObjectNode texts = JsonMapper.shared().createObjectNode();
             FILES.forEach((name, path) -> {
                 if (path.startsWith("tls/")) {
-                    FileDamage.text(FileDamage.read(serverDirectory.resolve(path)))
-                            .ifPresent(text -> texts.put(name, text));
+                    FileDamage.text(serverDirectory.resolve(path)).ifPresent(text -> texts.put(name, text));
                 }
             });
             ChecksummedFile.write(backup(), texts.toString());

@@ -26,6 +26,11 @@ public final class FileDamage {
         }
     }
 
+    /** Reads and {@linkplain #text(byte[]) decodes} a file; empty if it is missing. */
+    public static Optional<String> text(Path file) {
+        return text(read(file));
+    }
+
     /** Decodes the content; empty if it is blank, contains a zero byte or is not UTF-8. */
     public static Optional<String> text(byte[] content) {
         try {

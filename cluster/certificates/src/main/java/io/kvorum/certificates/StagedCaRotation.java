@@ -109,7 +109,7 @@ public final class StagedCaRotation {
     }
 
     private static String read(Path file) {
-        return FileDamage.text(FileDamage.read(file)).orElse("").strip();
+        return FileDamage.text(file).orElse("").strip();
     }
 
     /** Replaces the current CAs with the staged ones. Startup then reissues the certificates. */

@@ -106,7 +106,7 @@ public final class TokenFiles {
             return require(serverDirectory);
         }
         // The configuration confirms an edit that resembles damage.
-        boolean isConfirmed = FileDamage.text(FileDamage.read(file))
+        boolean isConfirmed = FileDamage.text(file)
                 .filter(text -> text.strip().endsWith("::server:" + wanted.password()))
                 .isPresent();
         return ServerTokenFile.read(serverDirectory)

@@ -108,6 +108,6 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
     }
 
     private static Optional<String> text(Path file) {
-        return FileDamage.text(FileDamage.read(file)).map(String::strip);
+        return FileDamage.text(file).map(String::strip);
     }
 }

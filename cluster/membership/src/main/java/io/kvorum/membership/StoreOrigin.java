@@ -79,6 +79,6 @@ public enum StoreOrigin {
     }
 
     private static Optional<String> text(Path file) {
-        return FileDamage.text(FileDamage.read(file)).map(String::strip);
+        return FileDamage.text(file).map(String::strip);
     }
 }

@@ -116,7 +116,7 @@ public final class RegistryHosts {
         try {
             AtomicFile.write(file, text, "rw-r--r--");
         } catch (UncheckedIOException e) {
-            String present = FileDamage.text(FileDamage.read(file)).orElse("");
+            String present = FileDamage.text(file).orElse("");
             if (!OWN_MIRROR
                     .matcher(present)
                     .replaceAll("")
