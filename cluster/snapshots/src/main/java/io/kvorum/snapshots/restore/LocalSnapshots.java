@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -42,6 +43,15 @@ public final class LocalSnapshots {
         this.notes = notes;
     }
 
+    /** Returns true if the snapshot's metadata records that it was saved without a quorum. */
+    public static boolean isStale(Path file) {
+        return metadataOf(file).filter(SavedSnapshot::isStale).isPresent();
+    }
+
+    private static Optional<SavedSnapshot> metadataOf(Path file) {
+        return new SnapshotCatalogue(file.toAbsolutePath().resolveSibling("")).describe(file);
+    }
+
     /**
      * Resolves a path, a name in the directory, a name prefix or a date.
      *
@@ -50,10 +60,7 @@ public final class LocalSnapshots {
     public Path find(String text) {
         Path path = Path.of(text);
         if (Files.isRegularFile(path)) {
-            new SnapshotCatalogue(path.toAbsolutePath().resolveSibling(""))
-                    .describe(path)
-                    .flatMap(SavedSnapshot::warning)
-                    .ifPresent(notes);
+            metadataOf(path).flatMap(SavedSnapshot::warning).ifPresent(notes);
             return path;
         }
         boolean isPath = path.getNameCount() > 1 || path.isAbsolute();

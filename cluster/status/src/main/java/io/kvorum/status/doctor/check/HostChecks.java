@@ -117,7 +117,7 @@ final class HostChecks {
                         newest == null
                                 ? "%s has no snapshot in %s".formatted(node, snapshots.directory())
                                 : "the newest snapshot of %s is from %s".formatted(node, newest),
-                        "A restore loses all changes since the last snapshot. "
+                        "A restore loses all changes since the last snapshot. Snapshots saved without a quorum do not count. "
                                 + (snapshots.isScheduled()
                                         ? "One was due at %s; the server's log has the reason if it failed."
                                                 .formatted(snapshots.due())

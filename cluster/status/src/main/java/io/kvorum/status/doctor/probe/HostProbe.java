@@ -1,6 +1,7 @@
 package io.kvorum.status.doctor.probe;
 
 import io.kvorum.model.linux.ProcFile;
+import io.kvorum.snapshots.restore.LocalSnapshots;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.HostPlan;
 import java.io.IOException;
@@ -104,13 +105,13 @@ public final class HostProbe {
         return new HostFacts.Fsync(directory.toString(), times.get(times.size() / 2));
     }
 
-    private static HostFacts.Snapshots snapshots(Path dataDir, HostPlan.Datastore datastore) throws IOException {
+    static HostFacts.Snapshots snapshots(Path dataDir, HostPlan.Datastore datastore) throws IOException {
         Path directory = datastore.snapshotDirectory();
         Instant joined = Files.getLastModifiedTime(dataDir.resolve("server/tls/server-ca.crt"))
                 .toInstant();
         try (Stream<Path> files = Files.exists(directory) ? Files.list(directory) : Stream.empty()) {
-            Instant newest = files.map(
-                            file -> SNAPSHOT_NAME.matcher(file.getFileName().toString()))
+            Instant newest = files.filter(file -> !LocalSnapshots.isStale(file))
+                    .map(file -> SNAPSHOT_NAME.matcher(file.getFileName().toString()))
                     .filter(Matcher::matches)
                     .map(name -> Instant.ofEpochSecond(Long.parseLong(name.group(1))))
                     .max(Comparator.naturalOrder())
