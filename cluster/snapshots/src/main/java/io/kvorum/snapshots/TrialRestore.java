@@ -1,9 +1,11 @@
 package io.kvorum.snapshots;
 
 import io.kvorum.engine.state.RestoredKeys;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.Bytes;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.SnapshotSecrets;
 import io.kvorum.snapshot.catalogue.Inspection;
 import io.kvorum.snapshot.catalogue.PlainSnapshot;
@@ -52,6 +54,11 @@ final class TrialRestore {
             throw new SnapshotOperationFailed("the snapshot does not contain the cluster's CAs and keys");
         }
         Path file = serverDirectory.resolve("token");
+        if (!ServerTokenFile.in(serverDirectory).read().equals(FileDamage.text(file))) {
+            throw new SnapshotOperationFailed(
+                    "%s is missing or damaged; restart the server to restore it from token.backup, then check your copies of it"
+                            .formatted(file));
+        }
         String password = passwordIn(file);
         String key = BootstrapCipher.storageKey(password);
         Bytes encrypted = seen.bootstrap().get(key.substring(key.lastIndexOf('/') + 1));

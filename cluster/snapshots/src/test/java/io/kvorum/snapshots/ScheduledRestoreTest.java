@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.model.Bytes;
 import io.kvorum.pki.BootstrapCipher;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.pki.ValueCipher;
 import io.kvorum.snapshot.catalogue.SaveOptions;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
@@ -104,6 +105,14 @@ class ScheduledRestoreTest implements SnapshotObserver {
         objects.put("/registry/secrets/shop/lost", encryptedWith("deleted"));
 
         assertFails(save(false), "do not decrypt /registry/secrets/shop/lost");
+    }
+
+    @Test
+    void restoreTestNamesTheRemedyForADamagedTokenFile() throws IOException {
+        ServerTokenFile.in(server).repair();
+        Files.writeString(server.resolve("token"), "sec");
+
+        assertFails(save(false), "token is missing or damaged; restart the server");
     }
 
     private void assertFails(SavedSnapshot snapshot, String message) {

@@ -3,6 +3,7 @@ package io.kvorum.cli.doctor;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.UrlHost;
+import io.kvorum.pki.BackedUpFile;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.config.AgentConfigReader;
 import io.kvorum.server.config.ConfigurationProblems;
@@ -21,6 +22,7 @@ import io.kvorum.status.doctor.facts.HostPlan;
 import io.kvorum.status.doctor.facts.LocalNode;
 import io.kvorum.status.doctor.probe.KnownServers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -185,13 +187,25 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                 secrets.add(value);
             }
         });
-        Stream.of(
-                        dataDir.resolve("server/token"),
-                        dataDir.resolve("server/agent-token"),
-                        Path.of("/etc/rancher/node/password"))
-                .map(InstalledServices::text)
-                .forEach(secrets::add);
+        secrets.addAll(storedTokens(dataDir));
+        secrets.addAll(withBackup(Path.of("/etc/rancher/node/password")));
         return secrets;
+    }
+
+    static List<String> storedTokens(Path dataDir) {
+        return Stream.of("server/token", "server/agent-token")
+                .flatMap(name -> withBackup(dataDir.resolve(name)).stream())
+                .toList();
+    }
+
+    /** Returns the file's text and, in case the file is damaged, the text that the node uses. */
+    private static List<String> withBackup(Path file) {
+        String text = InstalledServices.text(file);
+        try {
+            return List.of(text, new BackedUpFile(file, "rw-------").read().orElse(""));
+        } catch (UncheckedIOException e) {
+            return List.of(text); // the user may not be root
+        }
     }
 
     /** Returns the end of the node's log, from its log file, its redirected output or the journal. */

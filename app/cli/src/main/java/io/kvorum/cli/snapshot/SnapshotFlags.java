@@ -1,6 +1,7 @@
 package io.kvorum.cli.snapshot;
 
 import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.SnapshotSettingsReader;
 import io.kvorum.snapshots.S3Options;
@@ -11,8 +12,8 @@ import io.kvorum.snapshots.restore.BucketDownload;
 import io.kvorum.snapshots.restore.LocalSnapshots;
 import io.kvorum.snapshots.restore.ResolvedSnapshot;
 import io.kvorum.snapshots.restore.TokenSelection;
-import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,10 +156,14 @@ final class SnapshotFlags {
         String given = token();
         try {
             return given == null
-                    ? Files.readString(dataDir.resolve("server/token")).strip()
+                    ? ServerTokenFile.in(dataDir.resolve("server"))
+                            .read()
+                            .orElseThrow(() -> new SnapshotOperationFailed(
+                                    "%s is missing or damaged; set --token".formatted(dataDir.resolve("server/token"))))
+                            .strip()
                     : given;
-        } catch (IOException e) {
-            throw new SnapshotOperationFailed("cannot read the cluster token: " + e, e);
+        } catch (UncheckedIOException e) {
+            throw new SnapshotOperationFailed("cannot read the cluster token: " + e.getCause(), e);
         }
     }
 

@@ -11,6 +11,7 @@ import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.storage.RecordCodec;
 import io.kvorum.mvcc.storage.RevisionKey;
 import io.kvorum.pki.BootstrapCipher;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.snapshot.EtcdBucket;
 import io.kvorum.snapshot.SnapshotWriter;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class SnapshotTokenTest {
     @TempDir
@@ -51,6 +53,16 @@ class SnapshotTokenTest {
         assertThat(verify("--token", "present")).isZero();
         assertThat(verify("--token", "another")).isOne();
         assertThat(verify("--etcd-token=another")).isOne();
+    }
+
+    @Test
+    void tokenForABundleComesFromTheBackupIfTheFileIsDamaged() throws IOException {
+        ServerTokenFile.in(directory.resolve("server")).repair();
+        Files.writeString(directory.resolve("server/token"), "pres");
+        var save = new CommandLine(new SnapshotSaveCommand());
+        save.parseArgs("--data-dir", directory.toString(), "--token=");
+
+        assertThat(((SnapshotFlags) save.getMixins().get("flags")).tokenText()).isEqualTo("present");
     }
 
     private int verify(String... token) {
