@@ -137,6 +137,10 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
             switch (each) {
                 case Happening.Saved saved -> {
                     failures.remove(kind(saved.file()));
+                    // Any current snapshot replaces the first one, which is then not retried.
+                    if (SnapshotObjects.warning(saved.file()).isEmpty()) {
+                        failures.remove(kind(saved.file(), AutomaticSnapshots.FIRST_PREFIX + "-" + node));
+                    }
                     untold.add(saved);
                 }
                 case Happening.Failed failed -> {
@@ -156,12 +160,16 @@ public final class SnapshotFileController implements SnapshotObserver, AutoClose
 
     /** Returns the snapshot's storage and its name without the timestamp. */
     private static String kind(ObjectNode file) {
+        String name = file.path("spec").path("snapshotName").asString("");
+        return kind(file, name.replaceFirst("-\\d+(\\.zip)?$", ""));
+    }
+
+    private static String kind(ObjectNode file, String baseName) {
         String storage = file.path("metadata")
                 .path("labels")
                 .path(SnapshotObjects.STORAGE_NODE)
                 .asString("");
-        String name = file.path("spec").path("snapshotName").asString("");
-        return storage + " " + name.replaceFirst("-\\d+(\\.zip)?$", "");
+        return storage + " " + baseName;
     }
 
     private void sync(Present present) throws IOException {

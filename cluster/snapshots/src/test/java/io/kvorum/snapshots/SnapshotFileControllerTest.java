@@ -125,6 +125,19 @@ class SnapshotFileControllerTest {
     }
 
     @Test
+    void aFailedFirstSnapshotIsShownUntilAnySuccessInItsStorage() {
+        records.failed(new FailedSnapshot("initial-h1-1", NOW, "the disk is full"), TOOK);
+        records.uploadFailed(new FailedSnapshot("initial-h1-2", NOW, "no route to host"), TOOK);
+        await(() -> names().size() == 2);
+
+        here.add(local("on-demand-h1-3"));
+        records.saved(here.getFirst(), TOOK);
+
+        await(() -> !events("ETCDSnapshotCreated").isEmpty());
+        assertThat(names()).containsExactly("local on-demand-h1-3", "s3 initial-h1-2");
+    }
+
+    @Test
     void anUnavailableApiIsRetried() {
         cluster.isAway = true;
         here.add(local("etcd-snapshot-h1-1"));
