@@ -101,7 +101,10 @@ public final class LocalControlPlane implements AutoCloseable {
                     "the store in %s has no leader after %d s".formatted(directory, START_LIMIT.toSeconds()));
         }
         ApiServer apiServer = plane.startApi(
-                store, new EtcdMembership(directory, store, member), KubeletTunnels.none(), ValueEncryption.none());
+                store,
+                new EtcdMembership(directory, store, member, api.getPort()),
+                KubeletTunnels.none(),
+                ValueEncryption.none());
         var listener = parts.started(
                 "HTTPS listener",
                 new HttpsServer(

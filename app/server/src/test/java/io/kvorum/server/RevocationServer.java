@@ -77,7 +77,7 @@ final class RevocationServer implements AutoCloseable {
         var etcd = plane.openStore(names, member, origin).store();
         store = etcd;
         assertThat(EmbeddedStoreStartup.awaitLeader(etcd, START_LIMIT)).isTrue();
-        var membership = new EtcdMembership(directory, etcd, member);
+        var membership = new EtcdMembership(directory, etcd, member, address.getPort());
         ApiServer api = plane.startApi(store, membership, KubeletTunnels.none(), ValueEncryption.none());
         cluster = new ClusterApi(api, certificates.supervisor());
         revocations = parts.started(

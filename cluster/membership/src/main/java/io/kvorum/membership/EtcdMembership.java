@@ -19,13 +19,18 @@ public final class EtcdMembership implements ClusterMembership {
     private final Path serverDirectory;
     private final EmbeddedStore store;
     private final MemberIdentity self;
+    private final int apiPort;
     private final ShutdownStack parts = new ShutdownStack();
 
-    /** @param serverDirectory {@code <data-dir>/server} */
-    public EtcdMembership(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
+    /**
+     * @param serverDirectory {@code <data-dir>/server}
+     * @param apiPort the port on which the servers listen
+     */
+    public EtcdMembership(Path serverDirectory, EmbeddedStore store, MemberIdentity self, int apiPort) {
         this.serverDirectory = serverDirectory;
         this.store = store;
         this.self = self;
+        this.apiPort = apiPort;
     }
 
     @Override
@@ -40,7 +45,7 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public void start() {
-        parts.started("known servers", new KnownServersFile(serverDirectory, store, self));
+        parts.started("known servers", new KnownServersFile(serverDirectory, store, self, apiPort));
     }
 
     @Override
@@ -50,7 +55,7 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public List<String> otherServers() {
-        return KnownServersFile.otherServers(store, self);
+        return KnownServersFile.otherServers(store, self, apiPort);
     }
 
     @Override

@@ -30,17 +30,19 @@ public final class KnownServersFile implements AutoCloseable {
     private final Path serverDirectory;
     private final EmbeddedStore store;
     private final MemberIdentity self;
+    private final int apiPort;
     private final BackgroundTask task;
 
-    public KnownServersFile(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
+    public KnownServersFile(Path serverDirectory, EmbeddedStore store, MemberIdentity self, int apiPort) {
         this.serverDirectory = serverDirectory;
         this.store = store;
         this.self = self;
+        this.apiPort = apiPort;
         this.task = BackgroundTask.named("known-servers")
                 .every(SAVE_INTERVAL)
                 .expecting(StoreException.class, LogUnavailable.class, UncheckedIOException.class)
                 .uninterruptible()
-                .start(() -> save(in(serverDirectory), store, self));
+                .start(() -> save(in(serverDirectory), store, self, apiPort));
     }
 
     public static Path in(Path serverDirectory) {
@@ -69,32 +71,32 @@ public final class KnownServersFile implements AutoCloseable {
     }
 
     /** Updates the file now, unless the disk is full or the store has stopped. */
-    public static void saveIfPossible(Path serverDirectory, EmbeddedStore store, MemberIdentity self) {
+    public static void saveIfPossible(Path serverDirectory, EmbeddedStore store, MemberIdentity self, int apiPort) {
         try {
-            save(in(serverDirectory), store, self);
+            save(in(serverDirectory), store, self, apiPort);
         } catch (StoreException | LogUnavailable | UncheckedIOException e) {
             LOG.atDebug().setCause(e).log("failed to save the list of servers");
         }
     }
 
-    private static synchronized void save(Path file, EmbeddedStore store, MemberIdentity self) {
+    private static synchronized void save(Path file, EmbeddedStore store, MemberIdentity self, int apiPort) {
         // A member that has lost its log knows no members, and needs the saved list to rejoin.
         if (store.members().all().isEmpty() && Files.exists(file)) {
             return;
         }
-        String text = "%016x\n%s\n".formatted(self.clusterId(), String.join("\n", otherServers(store, self)));
+        String text = "%016x\n%s\n".formatted(self.clusterId(), String.join("\n", otherServers(store, self, apiPort)));
         if (!read(file).equals(text)) {
             AtomicFile.write(file, text, "rw-------");
         }
     }
 
     /** Returns the sorted URLs of the other servers, such as {@code https://10.0.0.2:6443}. */
-    public static List<String> otherServers(EmbeddedStore store, MemberIdentity self) {
+    public static List<String> otherServers(EmbeddedStore store, MemberIdentity self, int apiPort) {
         return store.members().all().stream()
                 .filter(member -> !member.id().equals(self.id()))
                 .map(ClusterMember::peerUrls)
                 .flatMap(List::stream)
-                .map(url -> "https://" + URI.create(url).getHost() + ":6443")
+                .map(url -> "https://" + URI.create(url).getHost() + ":" + apiPort)
                 .sorted()
                 .distinct()
                 .toList();
@@ -113,6 +115,6 @@ public final class KnownServersFile implements AutoCloseable {
     @Override
     public void close() {
         task.cancel();
-        saveIfPossible(serverDirectory, store, self);
+        saveIfPossible(serverDirectory, store, self, apiPort);
     }
 }

@@ -114,7 +114,8 @@ public final class EmbeddedEtcd implements ServerStore {
             awaitFirstEntry();
         }
         awaitLeader();
-        KnownServersFile.saveIfPossible(config.serverDirectory(), store(), member);
+        KnownServersFile.saveIfPossible(
+                config.serverDirectory(), store(), member, config.listener().port());
         store().spaceMaintenance().start(config.isAutoDefragEnabled());
         parts.started(
                 "etcd API",
@@ -126,7 +127,8 @@ public final class EmbeddedEtcd implements ServerStore {
                                 files.names(),
                                 member),
                         store()));
-        return new EtcdMembership(config.serverDirectory(), store(), member);
+        return new EtcdMembership(
+                config.serverDirectory(), store(), member, config.listener().port());
     }
 
     /** Waits until the membership of a new cluster is durable, because later starts read it from the log. */
