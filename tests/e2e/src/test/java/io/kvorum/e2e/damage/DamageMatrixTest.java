@@ -1,10 +1,12 @@
 package io.kvorum.e2e.damage;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.e2e.fixture.Lab;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,18 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(value = 24, unit = TimeUnit.HOURS)
 @Execution(ExecutionMode.CONCURRENT)
 class DamageMatrixTest {
+    private static volatile boolean hasMatchingSetup;
+    private static volatile boolean hasSetupWithoutCases;
+
+    @AfterAll
+    static void rejectFiltersThatMatchNowhere() {
+        if (hasSetupWithoutCases) {
+            assertThat(hasMatchingSetup)
+                    .as("damage.file and damage.kind select a case in some set-up")
+                    .isTrue();
+        }
+    }
+
     @Nested
     class Sqlite {
         @RegisterExtension
@@ -68,6 +82,12 @@ class DamageMatrixTest {
     private static void verify(Lab lab, Setup setup) throws IOException {
         Selection selection = Selection.fromSystemProperties();
         assumeTrue(selection.includes(setup), "damage.setup does not select this set-up");
-        new Matrix(lab, setup, selection, new Report(setup.name())).verify();
+        var matrix = new Matrix(lab, setup, selection, new Report(setup.name()));
+        if (matrix.prepare()) {
+            hasMatchingSetup = true;
+            matrix.verify();
+        } else {
+            hasSetupWithoutCases = true;
+        }
     }
 }

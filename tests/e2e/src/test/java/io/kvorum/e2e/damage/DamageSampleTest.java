@@ -15,6 +15,8 @@ class DamageSampleTest {
 
     @Test
     void startsWithAllDataOrRefuses() throws IOException {
-        new Matrix(lab, Setup.ETCD, Selection.sample(SEED, CASES), new Report("sample")).verify();
+        var matrix = new Matrix(lab, Setup.ETCD, Selection.sample(SEED, CASES), new Report("sample"));
+        matrix.prepare();
+        matrix.verify();
     }
 }

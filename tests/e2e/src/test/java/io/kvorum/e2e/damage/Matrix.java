@@ -46,10 +46,15 @@ final class Matrix {
         this.baseline = site.files().copy("baseline");
     }
 
-    /** Runs the selected cases, and asserts that none has failed. */
-    void verify() throws IOException {
+    /** Creates the site and selects the cases from its files. Returns false if none is selected. */
+    boolean prepare() throws IOException {
         site.create();
         pending.addAll(selection.select(cases()));
+        return !pending.isEmpty();
+    }
+
+    /** Runs the prepared cases, and asserts that none has failed. */
+    void verify() throws IOException {
         assertThat(pending).as("the selected cases").isNotEmpty();
         assertThat(run(List.of()))
                 .as(() -> "a start without damage succeeds\n" + site.log())
