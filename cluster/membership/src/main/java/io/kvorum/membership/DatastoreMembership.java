@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class DatastoreMembership implements ClusterMembership {
     private final Store store;
     private final MemberIdentity self;
+    private final int apiPort;
     private final @Nullable SoleServer sole;
     private volatile @Nullable ApiServerRecords records;
 
@@ -32,9 +33,10 @@ public final class DatastoreMembership implements ClusterMembership {
     public record SoleServer(String address, Supplier<String> letOthersJoin) {}
 
     /** @param sole null if servers share the datastore */
-    public DatastoreMembership(Store store, MemberIdentity self, @Nullable SoleServer sole) {
+    public DatastoreMembership(Store store, MemberIdentity self, int apiPort, @Nullable SoleServer sole) {
         this.store = store;
         this.self = self;
+        this.apiPort = apiPort;
         this.sole = sole;
     }
 
@@ -76,7 +78,7 @@ public final class DatastoreMembership implements ClusterMembership {
         return known == null
                 ? List.of()
                 : known.otherAddresses().stream()
-                        .map(address -> "https://%s:6443".formatted(UrlHost.of(address)))
+                        .map(address -> "https://" + UrlHost.of(address) + ":" + apiPort)
                         .toList();
     }
 

@@ -52,6 +52,16 @@ class ApiServerRecordsTest {
     }
 
     @Test
+    void otherServersHaveTheConfiguredApiPort() {
+        second.renew();
+        var membership = new DatastoreMembership(store, FIRST, 7443, null);
+        try (var records = (ApiServerRecords) membership.announce("10.0.0.1")) {
+            records.renew();
+            assertThat(membership.otherServers()).containsExactly("https://10.0.0.2:7443");
+        }
+    }
+
+    @Test
     void aStoppedServerIsRemovedAtOnceAndACrashedOneAfterADelay() {
         second.renew();
         first.renew();

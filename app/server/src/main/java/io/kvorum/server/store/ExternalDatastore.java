@@ -158,13 +158,15 @@ public final class ExternalDatastore implements ServerStore {
     @Override
     public ClusterMembership open(ControlPlane plane, ServerFiles files) {
         if (datastore.isShared()) {
-            return new DatastoreMembership(store(), files.member(), null);
+            return new DatastoreMembership(
+                    store(), files.member(), config.listener().port(), null);
         }
         ServerPorts.rejectForeign(config.node().address());
         startEtcdShim(files);
         return new DatastoreMembership(
                 store(),
                 files.member(),
+                config.listener().port(),
                 new DatastoreMembership.SoleServer(config.node().address(), this::letOthersJoin));
     }
 
