@@ -6,6 +6,7 @@ import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.http.HttpsServer;
+import io.kvorum.jraft.JRaftLog;
 import io.kvorum.membership.ApiServerAddresses;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.MemberIdentity;
@@ -78,8 +79,12 @@ public final class ControlPlane {
      */
     public EmbeddedStoreStartup.Opened openStore(
             ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
-        EmbeddedStoreStartup.Opened opened =
-                EmbeddedStoreStartup.open(settings, certificates, names, member, origin, clock);
+        return openStore(EmbeddedStoreStartup.log(settings, certificates, names, member, origin));
+    }
+
+    /** @param log a log that has not been started */
+    public EmbeddedStoreStartup.Opened openStore(JRaftLog log) {
+        EmbeddedStoreStartup.Opened opened = EmbeddedStoreStartup.start(settings, log, clock);
         parts.started("store", opened.store()).clusterVersion().start();
         return opened;
     }

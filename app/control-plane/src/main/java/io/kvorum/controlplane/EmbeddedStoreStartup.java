@@ -50,8 +50,11 @@ public final class EmbeddedStoreStartup {
             MemberIdentity member,
             StoreOrigin origin,
             InstantSource clock) {
+        return start(settings, log(settings, certificates, names, member, origin), clock);
+    }
+
+    static Opened start(ControlPlaneSettings settings, JRaftLog log, InstantSource clock) {
         try {
-            JRaftLog log = log(settings, certificates, names, member, origin);
             return new Opened(open(settings, log, clock), log);
         } catch (MemberRemoved e) {
             throw removed(settings, e);

@@ -88,6 +88,7 @@ public final class EtcdMemberManager implements StoreMembers {
                     .log("a server is joining");
         } else {
             members.resumePromotion(id);
+            members.redirectJoin(id, newcomer.peerUrls());
         }
         return id;
     }
@@ -98,7 +99,7 @@ public final class EtcdMemberManager implements StoreMembers {
             members.promote(id);
         }
         if (!members.awaitVote(id, ENTRY_LIMIT)) {
-            if (find(id).filter(EtcdMemberManager::answers).isPresent()) {
+            if (find(id).isPresent() && answers(newcomer.peerUrls())) {
                 throw new JoinRejected("member %s is still catching up".formatted(id), false);
             }
             throw new JoinRejected(
@@ -143,8 +144,12 @@ public final class EtcdMemberManager implements StoreMembers {
 
     /** Returns true if the member accepts a connection, which does not mean that it is healthy. */
     static boolean answers(ClusterMember member) {
+        return answers(member.peerUrls());
+    }
+
+    private static boolean answers(List<String> peerUrls) {
         for (int call = 0; call < CALLS; call++) {
-            for (String url : member.peerUrls()) {
+            for (String url : peerUrls) {
                 URI peer = URI.create(url);
                 try (var socket = new Socket()) {
                     socket.connect(new InetSocketAddress(peer.getHost(), peer.getPort()), (int) CALL_LIMIT.toMillis());

@@ -5,10 +5,12 @@ import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.raft.Join;
+import io.kvorum.raft.MemberId;
 import io.kvorum.supervisor.AgentTokenDigest;
 import io.kvorum.supervisor.BootstrapFiles;
 import io.kvorum.supervisor.ClusterSettings;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -41,10 +43,12 @@ public final class ServerJoin {
 
     private final TrustedCluster cluster;
     private final long clusterId;
+    private final JsonNode members;
 
-    private ServerJoin(TrustedCluster cluster, long clusterId) {
+    private ServerJoin(TrustedCluster cluster, long clusterId, JsonNode members) {
         this.cluster = cluster;
         this.clusterId = clusterId;
+        this.members = members;
     }
 
     /**
@@ -123,7 +127,7 @@ public final class ServerJoin {
             new BootstrapFiles(settings.directory()).write(client.get("/v1-k3s/server-bootstrap", Map.of()));
             ServerTokenFile.write(settings.directory(), cluster.token());
             return new ServerJoin(
-                    cluster, Long.parseUnsignedLong(info.path("clusterID").asString(""), 16));
+                    cluster, Long.parseUnsignedLong(info.path("clusterID").asString(""), 16), info.path("members"));
         }
     }
 
@@ -187,6 +191,16 @@ public final class ServerJoin {
 
     public long clusterId() {
         return clusterId;
+    }
+
+    /** Returns the peer address at which an earlier attempt added the member; empty if the cluster does not list it. */
+    public Optional<InetSocketAddress> addedAt(MemberId id) {
+        return members.valueStream()
+                .filter(member -> member.path("ID").asString("").equals(Long.toUnsignedString(id.value())))
+                .map(member -> URI.create(member.path("peerURLs").path(0).asString("")))
+                .filter(url -> url.getHost() != null)
+                .map(url -> new InetSocketAddress(url.getHost(), url.getPort()))
+                .findFirst();
     }
 
     /**

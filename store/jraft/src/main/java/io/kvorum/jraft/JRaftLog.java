@@ -3,6 +3,7 @@ package io.kvorum.jraft;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.storage.MemberFiles;
 import io.kvorum.jraft.time.Deadline;
+import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.metrics.Histogram;
 import io.kvorum.raft.Join;
@@ -42,6 +43,7 @@ public final class JRaftLog implements ReplicatedLog {
 
     private @Nullable RunningMember running;
     private @Nullable MemberFiles verified;
+    private InetSocketAddress addedAt;
     private boolean closed;
     private Leadership lastLeadership = new Leadership(0, null, false);
     private List<Member> lastMembers = List.of();
@@ -50,6 +52,7 @@ public final class JRaftLog implements ReplicatedLog {
 
     private JRaftLog(JRaftLogConfig config) {
         this.config = config;
+        this.addedAt = config.advertised();
     }
 
     /** Does no I/O: {@link #start} opens the files and sockets. */
@@ -85,9 +88,18 @@ public final class JRaftLog implements ReplicatedLog {
         }
         MemberFiles files = verified == null ? verifiedFiles(machine.applied(), config.directory()) : verified;
         verified = null;
-        RunningMember started = RunningMember.start(config, files, machine, answering);
+        RunningMember started =
+                RunningMember.start(config, files, machine, answering, PeerName.of(config.self(), addedAt));
         learntEarly.forEach(place -> started.learnAddress(place.id(), place.peerAddress()));
         running = started;
+    }
+
+    /**
+     * Sets the address at which an interrupted join added this member. That address remains part of the member's peer ID, and the log
+     * may not contain it yet. Must be called before {@link #start}.
+     */
+    public synchronized void resumeJoin(InetSocketAddress addedAt) {
+        this.addedAt = addedAt;
     }
 
     /** Marks this member as joining until the result is closed. */

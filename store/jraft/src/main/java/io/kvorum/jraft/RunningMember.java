@@ -119,7 +119,11 @@ final class RunningMember implements StateMachineDriver.Listener {
     private volatile @Nullable PeerId leader;
 
     private RunningMember(
-            JRaftLogConfig config, MemberFiles stored, StateMachine machine, UnaryOperator<Bytes> answering)
+            JRaftLogConfig config,
+            MemberFiles stored,
+            StateMachine machine,
+            UnaryOperator<Bytes> answering,
+            PeerId addedAs)
             throws IOException {
         this.config = config;
         this.questions = new StateMachineQueries(answering);
@@ -138,7 +142,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.network = new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster);
         this.server = new PeerServer(network);
         stored.snapshot().ifPresent(this::noteMembers);
-        this.name = ownName();
+        this.name = ownName(addedAs);
         this.transfers = new SnapshotDirectory.Transfers(
                 name.getEndpoint(),
                 new OutgoingState(config.directory().resolve("outgoing"), machine, timers),
@@ -178,9 +182,13 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     static RunningMember start(
-            JRaftLogConfig config, MemberFiles stored, StateMachine machine, UnaryOperator<Bytes> answering) {
+            JRaftLogConfig config,
+            MemberFiles stored,
+            StateMachine machine,
+            UnaryOperator<Bytes> answering,
+            PeerId addedAs) {
         try {
-            var member = new RunningMember(config, stored, machine, answering);
+            var member = new RunningMember(config, stored, machine, answering, addedAs);
             member.run();
             stored.recordStart(member.clusterId());
             return member;
@@ -194,20 +202,16 @@ final class RunningMember implements StateMachineDriver.Listener {
      * Returns this member's peer ID as it appears in the Raft configuration. The ID contains an address, and the only member of a
      * cluster must still find itself in the configuration after its address has changed.
      */
-    private PeerId ownName() {
-        PeerId advertised = PeerName.of(config.self(), config.advertised());
-        for (Member member : newestMembers()) {
-            PeerId known = PeerName.of(member);
-            if (member.id().equals(config.self()) && !known.equals(advertised)) {
-                LOG.atInfo()
-                        .addKeyValue("member", config.self())
-                        .addKeyValue("known-as", known.getEndpoint())
-                        .addKeyValue("advertised", config.advertised())
-                        .log("this member's address changed; notifying the other members");
-                return known;
-            }
+    private PeerId ownName(PeerId addedAs) {
+        PeerId known = PeerName.find(config.self(), newestMembers()).orElse(addedAs);
+        if (!known.equals(PeerName.of(config.self(), config.advertised()))) {
+            LOG.atInfo()
+                    .addKeyValue("member", config.self())
+                    .addKeyValue("known-as", known.getEndpoint())
+                    .addKeyValue("advertised", config.advertised())
+                    .log("this member's address changed; notifying the other members");
         }
-        return advertised;
+        return known;
     }
 
     private void noteMembers(SnapshotMeta meta) {

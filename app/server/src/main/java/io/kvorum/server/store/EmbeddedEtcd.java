@@ -8,6 +8,7 @@ import io.kvorum.datastore.PortProbe;
 import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.jraft.JRaftLog;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.KnownServersFile;
@@ -96,7 +97,12 @@ public final class EmbeddedEtcd implements ServerStore {
     public ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException {
         // Check first: a member that starts and is then stopped again logs errors.
         PortProbe.requireFree(config.controlPlane().peer());
-        EmbeddedStoreStartup.Opened opened = plane.openStore(files.names(), files.member(), origin);
+        JRaftLog log = EmbeddedStoreStartup.log(
+                config.controlPlane(), files.certificates(), files.names(), files.member(), origin);
+        if (join != null) {
+            join.addedAt(files.member().id()).ifPresent(log::resumeJoin);
+        }
+        EmbeddedStoreStartup.Opened opened = plane.openStore(log);
         store = opened.store();
         // An interrupted reset may have updated only the log.
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), directory());

@@ -14,6 +14,7 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.pki.revocation.RevokedNodes;
+import io.kvorum.raft.MemberId;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.OptionTable;
@@ -101,7 +102,7 @@ class ServerJoinTest {
 
         @Override
         public List<StoreMember> all() {
-            return List.of();
+            return List.of(new StoreMember("fffffffffffffffe", "", List.of("https://[::1]:2380"), List.of(), false));
         }
 
         @Override
@@ -126,6 +127,14 @@ class ServerJoinTest {
                 .hasContent(
                         new ServerToken(ServerToken.hash(certificates.serverCaPem()), "server", "secret").secureForm()
                                 + "\n");
+    }
+
+    @Test
+    void joiningServerFindsTheAddressOfItsEarlierAttempt() throws InterruptedException {
+        ServerJoin join = prepare("secret", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "agents");
+
+        assertThat(join.addedAt(new MemberId(-2))).contains(new InetSocketAddress("::1", 2380));
+        assertThat(join.addedAt(new MemberId(2))).isEmpty();
     }
 
     @Test

@@ -128,6 +128,17 @@ public final class Members {
         }
     }
 
+    /**
+     * Replicates to a joining member at its current address, which a member with an empty log cannot announce. The member's record
+     * keeps the address at which it was added, because further attempts need it; the member updates the record after its join.
+     */
+    public void redirectJoin(MemberId id, List<String> peerUrls) {
+        if (!member(id).peerUrls().equals(peerUrls)) {
+            InetSocketAddress address = PeerUrls.address(peerUrls);
+            change(() -> log.update(id, address, TIMEOUT), Reason.UNAVAILABLE);
+        }
+    }
+
     /** Waits until a learner, which need not be running yet, may be promoted. Returns false on timeout. */
     public boolean awaitCaughtUp(MemberId id, Duration timeout) {
         member(id);

@@ -5,6 +5,8 @@ import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A member's name in JRaft, which identifies peers as {@code host:port}. The host is {@code <16 hex digits of the id>@<host>}, so that
@@ -20,6 +22,13 @@ public final class PeerName {
     /** Colons separate fields in JRaft's text form, so an IPv6 address is written with underscores. */
     public static PeerId of(MemberId id, InetSocketAddress address) {
         return new PeerId("%016x@%s".formatted(id.value(), host(address).replace(':', '_')), address.getPort());
+    }
+
+    public static Optional<PeerId> find(MemberId id, List<Member> members) {
+        return members.stream()
+                .filter(member -> member.id().equals(id))
+                .map(PeerName::of)
+                .findFirst();
     }
 
     /** Returns the IP address, or the host name if the address is unresolved. */
