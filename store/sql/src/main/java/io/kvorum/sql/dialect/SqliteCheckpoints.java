@@ -29,6 +29,7 @@ final class SqliteCheckpoints implements AutoCloseable {
 
     private final Opening opening;
     private final Syncing file;
+    private final SqliteWalFiles logFiles;
     private final int dueBytes;
     private final BackgroundTask task = BackgroundTask.named("sqlite-checkpoint")
             .backoff(Duration.ofMillis(200), Duration.ofSeconds(30))
@@ -54,9 +55,10 @@ final class SqliteCheckpoints implements AutoCloseable {
      * @param file syncs the database file
      * @param dueBytes the log size that triggers a checkpoint; at twice that size, writers wait for it
      */
-    SqliteCheckpoints(Opening opening, Syncing file, int dueBytes) {
+    SqliteCheckpoints(Opening opening, Syncing file, SqliteWalFiles logFiles, int dueBytes) {
         this.opening = opening;
         this.file = file;
+        this.logFiles = logFiles;
         this.dueBytes = dueBytes;
     }
 
@@ -150,6 +152,7 @@ final class SqliteCheckpoints implements AutoCloseable {
             return false;
         }
         for (int round = 0; round < MAX_ROUNDS && progress.left() > due / REST; round++) {
+            logFiles.reserveIndex();
             checkpoint(statement, "PASSIVE");
             // SQLite syncs the file only when a checkpoint completes, which concurrent writes prevent
             file.sync();

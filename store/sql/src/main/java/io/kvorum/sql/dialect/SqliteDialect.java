@@ -66,7 +66,7 @@ public class SqliteDialect implements Dialect {
         this.file = file;
         this.log = new SqliteWal(file);
         this.logFiles = new SqliteWalFiles(file);
-        this.checkpoints = new SqliteCheckpoints(this::connect, log::syncDatabase, CHECKPOINT_BYTES);
+        this.checkpoints = new SqliteCheckpoints(this::connect, log::syncDatabase, logFiles, CHECKPOINT_BYTES);
     }
 
     @Override
@@ -259,11 +259,12 @@ public class SqliteDialect implements Dialect {
     }
 
     /**
-     * Only adjusts checkpointing. The driver has already started the transaction: a connection without auto-commit holds the file's
+     * Only prepares the WAL. The driver has already started the transaction: a connection without auto-commit holds the file's
      * write lock.
      */
     @Override
     public void beginWriting(Connection connection) throws SQLException {
+        logFiles.reserveIndex();
         checkpoints.beforeWriting(connection);
     }
 
@@ -274,6 +275,7 @@ public class SqliteDialect implements Dialect {
 
     @Override
     public void endWriting(Connection connection, long newest) throws SQLException {
+        logFiles.reserveIndex();
         idCount.settle(connection, newest);
         connection.commit();
     }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * Keeps SQLite's write-ahead log and its index usable on a full disk. SQLite needs both even to read, deletes them with its last
@@ -25,11 +27,14 @@ final class SqliteWalFiles implements AutoCloseable {
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
 
     private static final long NEARLY_FULL_BYTES = 16 << 20;
+    private static final String EXCLUSIVE = "?vfs=unix-excl";
 
     private final Path database;
     private @Nullable String url;
     /** An idle connection that outlives all others. */
     private @Nullable Connection last;
+    /** Null unless the index is mapped from a copy-on-write file system. */
+    private @Nullable SqliteWalIndex index;
 
     SqliteWalFiles(Path database) {
         this.database = database.toAbsolutePath();
@@ -49,6 +54,7 @@ final class SqliteWalFiles implements AutoCloseable {
                 throw e;
             }
             last = opened;
+            index = url.endsWith(EXCLUSIVE) ? null : copyOnWriteIndex();
         }
         return config.createConnection(url);
     }
@@ -62,7 +68,7 @@ final class SqliteWalFiles implements AutoCloseable {
                 .addKeyValue("file", database)
                 .log("opening the database exclusively, because its disk is nearly full; "
                         + "back it up with etcd-snapshot save instead of sqlite3");
-        return "jdbc:sqlite:" + database.toUri() + "?vfs=unix-excl";
+        return "jdbc:sqlite:" + database.toUri() + EXCLUSIVE;
     }
 
     private boolean canMapIndex() {
@@ -72,6 +78,24 @@ final class SqliteWalFiles implements AutoCloseable {
                     && !(COPY_ON_WRITE.contains(disk.type()) && DiskSpace.isFull(database.resolveSibling("")));
         } catch (IOException e) {
             return true; // opening the database reports any problem
+        }
+    }
+
+    private @Nullable SqliteWalIndex copyOnWriteIndex() {
+        try {
+            return COPY_ON_WRITE.contains(Files.getFileStore(database).type())
+                    ? new SqliteWalIndex(Path.of(database.toRealPath() + "-shm"))
+                    : null;
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("reason", e.toString()).log("failed to determine the database's file system");
+            return null;
+        }
+    }
+
+    /** Fails like a write on a full disk if SQLite cannot update the index. Call before each transaction and checkpoint. */
+    synchronized void reserveIndex() throws SQLException {
+        if (index != null && !index.reserve()) {
+            throw new SQLiteException("the disk has no space for " + database + "-shm", SQLiteErrorCode.SQLITE_FULL);
         }
     }
 
@@ -97,12 +121,26 @@ final class SqliteWalFiles implements AutoCloseable {
     @Override
     public synchronized void close() {
         try {
-            if (last != null) {
+            if (last != null && index != null && !index.reserve()) {
+                closeWithoutCheckpoint(last);
+            } else if (last != null) {
                 closeKeepingLog(last);
             }
         } catch (SQLException e) {
             LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to close the last SQLite connection");
         }
         last = null;
+        index = null;
+    }
+
+    /** SQLite checkpoints when its last connection closes, unless that connection is read-only. */
+    private void closeWithoutCheckpoint(Connection connection) throws SQLException {
+        var config = new SQLiteConfig();
+        config.setReadOnly(true);
+        try (Connection reader = config.createConnection("jdbc:sqlite:" + database);
+                Statement statement = reader.createStatement()) {
+            statement.execute("PRAGMA schema_version");
+            connection.close();
+        }
     }
 }

@@ -34,7 +34,11 @@ class SqliteCheckpointsTest {
     void open() throws SQLException {
         dialect = new SqliteDialect(directory.resolve("state.db"));
         dialect.prepare();
-        checkpoints = new SqliteCheckpoints(dialect::connect, this::syncFile, PAGES * SqliteDialect.PAGE_BYTES);
+        checkpoints = new SqliteCheckpoints(
+                dialect::connect,
+                this::syncFile,
+                new SqliteWalFiles(directory.resolve("state.db")),
+                PAGES * SqliteDialect.PAGE_BYTES);
         writing = dialect.connect();
         checkpoints.limit(writing);
         writing.setAutoCommit(false);

@@ -87,12 +87,8 @@ class FullFileSystemTest {
 
     @Test
     @Tag("disks")
-    void sqliteRestartsOnAFullBtrfs() throws IOException {
-        LoopDisk disk = startOn("btrfs");
-        stop("KILL"); // A running server can crash when btrfs fills; see the known limitations.
-
-        restartWhileFull(disk);
-        resume(disk);
+    void sqliteOnBtrfs() throws IOException {
+        surviveFullDatabaseDisk("btrfs");
     }
 
     @Test
@@ -168,6 +164,7 @@ class FullFileSystemTest {
     private void stop(String signal) {
         lab.kill("h1", SERVICE, signal);
         Await.until("the server's exit", LIMIT, () -> !lab.isRunning("h1", SERVICE), this::evidence);
+        assertThat(lab.log("h1", SERVICE)).doesNotContain("SIGBUS");
     }
 
     private void fillUntilWritesFail(LoopDisk disk) {
