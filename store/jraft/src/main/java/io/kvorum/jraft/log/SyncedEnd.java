@@ -1,15 +1,11 @@
 package io.kvorum.jraft.log;
 
 import io.kvorum.files.Directories;
-import io.kvorum.files.FileDamage;
+import io.kvorum.files.UnsyncedRecord;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +19,8 @@ final class SyncedEnd {
     /** Releases that do not maintain this file delete it because of its suffix, so a rollback cannot leave an outdated one. */
     static final String NAME = "synced-end.log.new";
 
-    private static final int CHECKSUM_OFFSET = 2 * Long.BYTES;
-    private static final int SIZE = CHECKSUM_OFFSET + Integer.BYTES;
-
     private final Path directory;
-    private volatile @Nullable RandomAccessFile file;
+    private final UnsyncedRecord record;
     private boolean isFailing;
 
     /** @param segment the first index of the segment that contains the entry */
@@ -35,28 +28,18 @@ final class SyncedEnd {
 
     SyncedEnd(Path directory) {
         this.directory = directory;
+        this.record = new UnsyncedRecord(directory.resolve(NAME));
     }
 
     /** Returns empty if the file is missing or invalid. */
     static Optional<Position> read(Path directory) {
-        ByteBuffer bytes = ByteBuffer.wrap(FileDamage.read(directory.resolve(NAME)));
-        return bytes.limit() >= SIZE && bytes.getInt(CHECKSUM_OFFSET) == checksum(bytes)
-                ? Optional.of(new Position(bytes.getLong(), bytes.getLong()))
-                : Optional.empty();
+        return UnsyncedRecord.read(directory.resolve(NAME), 2).map(numbers -> new Position(numbers[0], numbers[1]));
     }
 
     /** Records the end of a synced segment. A failure leaves an older bound, which is still valid. */
     void advanceTo(Segment last) {
-        ByteBuffer bytes = ByteBuffer.allocate(SIZE).putLong(last.firstIndex()).putLong(last.lastIndex());
-        bytes.putInt(checksum(bytes));
         try {
-            RandomAccessFile out = file;
-            if (out == null) {
-                out = new RandomAccessFile(directory.resolve(NAME).toFile(), "rw");
-                file = out;
-            }
-            out.seek(0);
-            out.write(bytes.array());
+            record.write(last.firstIndex(), last.lastIndex());
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
@@ -74,16 +57,6 @@ final class SyncedEnd {
     }
 
     void close() throws IOException {
-        RandomAccessFile out = file;
-        file = null;
-        if (out != null) {
-            out.close();
-        }
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes.slice(0, CHECKSUM_OFFSET));
-        return (int) crc.getValue();
+        record.close();
     }
 }
