@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the last change that this server saw in a local file, so that the next start detects a database restored from an older backup.
- * Writes in the background. Call {@link #start} and {@link #close} once each.
+ * Writes in the background, and also maintains the {@link LastCommitFile}. Call {@link #start} and {@link #close} once each.
  */
 public final class LastSeenChangeFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LastSeenChangeFile.class);
@@ -29,12 +29,14 @@ public final class LastSeenChangeFile implements AutoCloseable {
 
     private final Path file;
     private final SqlStore store;
+    private final LastCommitFile lastCommit;
     private final BackgroundTask task;
     private @Nullable SeenChange written;
 
     public LastSeenChangeFile(Path file, SqlStore store) {
         this.file = file;
         this.store = store;
+        this.lastCommit = new LastCommitFile(file.resolveSibling(LastCommitFile.NAME));
         this.task = BackgroundTask.named("last-seen-change")
                 .after(EVERY)
                 .every(EVERY)
@@ -52,6 +54,7 @@ public final class LastSeenChangeFile implements AutoCloseable {
                     ? SeenChange.parse(
                             Files.readString(file, StandardCharsets.ISO_8859_1).strip())
                     : Optional.empty();
+            lastCommit.read().ifPresent(commit -> store.goOnBehind(commit.change()));
             seen.ifPresent(store::goOnBehind);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file, e);
@@ -59,6 +62,7 @@ public final class LastSeenChangeFile implements AutoCloseable {
     }
 
     public LastSeenChangeFile start() {
+        store.onLocalCommit(lastCommit::advanceTo);
         task.start();
         return this;
     }
@@ -75,6 +79,7 @@ public final class LastSeenChangeFile implements AutoCloseable {
     @Override
     public void close() {
         task.cancel();
+        lastCommit.delete();
         try {
             write();
         } catch (UncheckedIOException e) {

@@ -28,9 +28,10 @@ import org.slf4j.LoggerFactory;
  *  server/served              the kind of datastore that this server last served
  *  server/new-cluster         the operator's permission to replace a lost datastore with an empty one
  *  server/accept-older-data   the permission to start from a SQLite file that lacks the latest changes
+ *  server/known-damage        present while a SQLite file has damage that predates an upgrade
  * </pre>
  *
- * The permissions are deleted once a datastore is open, so they outlast a power loss but do not apply to a later loss.
+ * The two permissions are deleted once a datastore is open, so they outlast a power loss but do not apply to a later loss.
  */
 public final class StoreGuard {
     private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
@@ -46,6 +47,7 @@ public final class StoreGuard {
     private final Path servedFile;
     private final Path newClusterFile;
     private final Path olderDataFile;
+    private final Path damageFile;
     private final DatastoreMarkerFile endpointMarker;
     private final RecoveryAdvice advice;
 
@@ -56,6 +58,7 @@ public final class StoreGuard {
         this.servedFile = config.serverDirectory().resolve("served");
         this.newClusterFile = config.serverDirectory().resolve("new-cluster");
         this.olderDataFile = config.serverDirectory().resolve("accept-older-data");
+        this.damageFile = config.serverDirectory().resolve("known-damage");
         this.endpointMarker = new DatastoreMarkerFile(server);
         this.advice = new RecoveryAdvice(config, snapshotDirectory, newClusterFile);
     }
@@ -116,7 +119,13 @@ public final class StoreGuard {
         }
         return switch (SqliteInspection.of(file, isNewClusterAllowed() ? Long.MAX_VALUE : MAX_SCANNED_BYTES)) {
             case SqliteInspection.Lost lost -> Optional.of(lost.problem());
-            case SqliteInspection.Intact intact -> lostChanges(file, intact);
+            case SqliteInspection.Intact intact -> {
+                if (file.toFile().length() <= MAX_SCANNED_BYTES) {
+                    AtomicFile.delete(damageFile);
+                }
+                yield lostChanges(file, intact);
+            }
+            case SqliteInspection.Inconsistent found -> acceptIfUpgraded(file, found);
             case SqliteInspection.Unknown unknown -> {
                 LOG.atWarn()
                         .addKeyValue("file", file)
@@ -127,10 +136,25 @@ public final class StoreGuard {
         };
     }
 
+    /** An upgrade must not stop a server over damage that the earlier release ran with, and neither must the restarts after it. */
+    private Optional<String> acceptIfUpgraded(Path file, SqliteInspection.Inconsistent found) {
+        boolean isUpgrade = Files.notExists(servedFile) || !new StorageVersion(server).isOfThisRelease();
+        if (isNewClusterAllowed() || !(isUpgrade || Files.exists(damageFile))) {
+            return Optional.of(found.problem());
+        }
+        Optional<String> lost = lostChanges(file, found.content());
+        if (lost.isEmpty()) {
+            writeIfPossible(damageFile, "");
+            LOG.atError()
+                    .addKeyValue("reason", found.problem())
+                    .log("starting with a damaged but readable database; save a snapshot and restore it");
+        }
+        return lost;
+    }
+
     /** Detects a damaged WAL by its effect, because SQLite silently ignores everything from the first invalid frame on. */
     private Optional<String> lostChanges(Path file, SqliteInspection.Intact found) {
-        Path record = server.resolve("db/server/newest-change");
-        long seen = SeenChange.parse(text(record)).map(SeenChange::revision).orElse(0L);
+        long seen = recordedRevision();
         if (found.revision() >= seen || Files.exists(olderDataFile)) {
             return Optional.empty();
         }
@@ -140,9 +164,21 @@ public final class StoreGuard {
             return Optional.empty();
         }
         return Optional.of(
-                ("%s-wal is damaged or missing: the database ends at revision %d, but %s records revision %d."
+                ("%s-wal is damaged or missing: the database ends at revision %d, but this server has acknowledged revision %d."
                                 + " To continue without the later changes, run `%s`")
-                        .formatted(file, found.revision(), record, seen, RecoveryAdvice.touchCommand(olderDataFile)));
+                        .formatted(file, found.revision(), seen, RecoveryAdvice.touchCommand(olderDataFile)));
+    }
+
+    private long recordedRevision() {
+        Path directory = server.resolve("db/server");
+        long seen = SeenChange.parse(text(directory.resolve("newest-change")))
+                .map(SeenChange::revision)
+                .orElse(0L);
+        return new LastCommitFile(directory.resolve(LastCommitFile.NAME))
+                .read()
+                .filter(LastCommitFile.Commit::isOriginal)
+                .map(commit -> Math.max(seen, commit.change().revision()))
+                .orElse(seen);
     }
 
     /** Renames the database first, because without its WAL it would pass for a restored backup. */
@@ -217,6 +253,6 @@ public final class StoreGuard {
     }
 
     private static String text(Path file) {
-        return FileDamage.text(FileDamage.read(file)).orElse("").strip();
+        return FileDamage.text(file).orElse("").strip();
     }
 }

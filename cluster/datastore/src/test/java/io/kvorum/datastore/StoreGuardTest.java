@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -112,6 +113,81 @@ class StoreGuardTest {
     }
 
     @Test
+    void lossOfTheLastCommitIsRefusedAndItsRevisionIsNotReused() throws IOException {
+        long acknowledged = killBeforeThePeriodicRecord();
+        guard.checkSqlite();
+
+        byte[] frames = Files.readAllBytes(wal);
+        Files.write(wal, Arrays.copyOf(frames, frames.length / 2));
+        assertRefused("acknowledged revision " + acknowledged);
+        Files.delete(wal);
+        assertRefused("acknowledged revision " + acknowledged);
+
+        write("accept-older-data", "");
+        guard.checkSqlite();
+        try (SqlStore store = open();
+                LastSeenChangeFile record = lastSeenChange(store)) {
+            record.confirm();
+            assertThat(store.status().revision().value()).isGreaterThan(acknowledged);
+        }
+        assertThat(lastCommit()).doesNotExist();
+    }
+
+    @Test
+    void liveCopyWithAnOlderWalIsAccepted() throws IOException {
+        killBeforeThePeriodicRecord();
+        Files.write(wal, Arrays.copyOf(Files.readAllBytes(wal), 100));
+        assertRefused("accept-older-data");
+
+        Path original = Files.move(lastCommit(), server.resolve("original"));
+        Files.copy(original, lastCommit(), StandardCopyOption.COPY_ATTRIBUTES);
+        guard.checkSqlite();
+    }
+
+    @Test
+    void backupRestoredAfterACrashIsAccepted() throws IOException {
+        killBeforeThePeriodicRecord();
+        Files.delete(wal);
+
+        guard.checkSqlite();
+
+        assertThat(server.resolve("accept-older-data")).exists();
+    }
+
+    @Test
+    void failureToRecordTheLastCommitFailsNoWrite() {
+        write("db/server/last-commit/obstacle", "");
+        try (SqlStore store = open();
+                LastSeenChangeFile _ = lastSeenChange(store).start()) {
+            put(store, "/registry/a");
+            assertThat(store.lastSeen()).isPresent();
+        }
+    }
+
+    @Test
+    void readableDamageIsAcceptedFromAnUpgradeUntilItIsRepaired() throws IOException {
+        serve("/bootstrap/a");
+        new StorageVersion(server).write();
+        byte[] intact = Files.readAllBytes(database);
+        byte[] damaged = intact.clone();
+        damaged[39]++; // the number of free pages
+        Files.write(database, damaged);
+        assertRefused("is damaged");
+
+        write("db/version", "3 v1.0.0");
+        guard.checkSqlite();
+        serve("/registry/b");
+        new StorageVersion(server).write();
+        guard.checkSqlite();
+        assertThat(server.resolve("known-damage")).exists();
+
+        Files.write(database, intact);
+        guard.checkSqlite();
+        Files.write(database, damaged);
+        assertRefused("is damaged");
+    }
+
+    @Test
     void newClusterFileReplacesOnlyLostDataAndOnlyOnce() throws IOException {
         serve("/bootstrap/a");
         write("new-cluster", "");
@@ -183,6 +259,37 @@ class StoreGuardTest {
         Files.write(database, content);
         Files.write(wal, frames);
         return frames;
+    }
+
+    /** Returns the last acknowledged revision. */
+    private long killBeforeThePeriodicRecord() throws IOException {
+        serve("/bootstrap/a");
+        byte[] content = Files.readAllBytes(database);
+        byte[] frames;
+        long revision;
+        Path kept = server.resolve("kept");
+        try (SqlStore store = open();
+                LastSeenChangeFile _ = lastSeenChange(store).start()) {
+            for (int i = 0; i < 5; i++) {
+                put(store, "/registry/" + i);
+            }
+            revision = store.status().revision().value();
+            frames = Files.readAllBytes(wal);
+            Files.move(lastCommit(), kept);
+        }
+        Files.move(kept, lastCommit());
+        Files.delete(server.resolve("db/server/newest-change"));
+        Files.write(database, content);
+        Files.write(wal, frames);
+        return revision;
+    }
+
+    private Path lastCommit() {
+        return server.resolve("db/server/last-commit");
+    }
+
+    private LastSeenChangeFile lastSeenChange(SqlStore store) {
+        return new LastSeenChangeFile(server.resolve("db/server/newest-change"), store);
     }
 
     private SqlStore open() {

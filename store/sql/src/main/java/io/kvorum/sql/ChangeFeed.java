@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ final class ChangeFeed {
 
     /** The last change delivered to watchers; null before the first. */
     private volatile @Nullable Row last;
+
+    private volatile @Nullable Consumer<SeenChange> listener;
 
     /** True if the table was found to be behind what this server has seen. */
     private volatile boolean sawLess;
@@ -60,6 +63,10 @@ final class ChangeFeed {
     /** Returns the last change that this server has seen, or empty before the first change. */
     Optional<SeenChange> lastSeen() {
         return Optional.ofNullable(last).map(SeenChange::of);
+    }
+
+    void onSeen(Consumer<SeenChange> listener) {
+        this.listener = listener;
     }
 
     /** Returns true if the last poll found an older revision than this server had already seen. */
@@ -101,7 +108,14 @@ final class ChangeFeed {
     }
 
     private void remember(List<Row> rows) {
-        last = rows.isEmpty() ? last : rows.getLast();
+        if (rows.isEmpty()) {
+            return;
+        }
+        last = rows.getLast();
+        Consumer<SeenChange> current = listener;
+        if (current != null) {
+            current.accept(SeenChange.of(rows.getLast()));
+        }
     }
 
     /**

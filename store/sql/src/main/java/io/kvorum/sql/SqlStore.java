@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,6 +183,16 @@ public final class SqlStore implements Store {
     /** The newest change that a client can have seen through this server; empty before the first. */
     public Optional<SeenChange> lastSeen() {
         return feed.lastSeen();
+    }
+
+    /**
+     * Sets the listener for the last change of each SQLite commit, which runs after the sync and before the response. It must be fast and
+     * must not throw. Has no effect on a database server.
+     */
+    public void onLocalCommit(Consumer<SeenChange> listener) {
+        if (!dialect.isShared()) {
+            feed.onSeen(listener);
+        }
     }
 
     /**

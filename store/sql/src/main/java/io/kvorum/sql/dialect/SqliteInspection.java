@@ -24,6 +24,9 @@ public sealed interface SqliteInspection {
     /** @param hasWal true if there are signs of a WAL, which an operator deletes when restoring a backup */
     record Intact(long revision, boolean hasWal) implements SqliteInspection {}
 
+    /** The integrity check failed, but all rows of the table can be read. */
+    record Inconsistent(String problem, Intact content) implements SqliteInspection {}
+
     /** @param problem names the file */
     record Lost(String problem) implements SqliteInspection {}
 
@@ -92,13 +95,14 @@ public sealed interface SqliteInspection {
                 Statement statement = connection.createStatement()) {
             Optional<String> damage = scans ? damage(statement) : Optional.empty();
             if (damage.isPresent()) {
-                return new Lost(subject + " is damaged: " + damage.get());
+                readAllRows(statement);
             }
             if (!holdsCluster(statement)) {
                 return new Lost(
                         hasWal ? "%s with %s holds no cluster".formatted(file, wal) : file + " holds no cluster");
             }
-            return new Intact(revision(statement), hasWal);
+            var content = new Intact(revision(statement), hasWal);
+            return damage.isPresent() ? new Inconsistent(subject + " is damaged: " + damage.get(), content) : content;
         } catch (SQLException e) {
             boolean hasWrongSchema =
                     e instanceof SQLiteException failed && failed.getResultCode() == SQLiteErrorCode.SQLITE_ERROR;
@@ -143,6 +147,11 @@ public sealed interface SqliteInspection {
             }
             return first;
         }
+    }
+
+    /** Throws if a row cannot be read. Uses MAX, because LENGTH and COUNT can skip the overflow pages of a value. */
+    private static void readAllRows(Statement statement) throws SQLException {
+        hasRow(statement, "SELECT MAX(name), MAX(value) FROM kine NOT INDEXED");
     }
 
     private static boolean holdsCluster(Statement statement) throws SQLException {

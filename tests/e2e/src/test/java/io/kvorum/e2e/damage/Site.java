@@ -26,6 +26,7 @@ final class Site {
     private static final String HOST = "h1";
     private static final String SERVICE = "kvorum";
     private static final String PRISTINE = "pristine";
+    private static final String LAST_COMMIT = HostFiles.SERVER + "/db/server/last-commit";
     private static final String EXITED = "exit status ";
     private static final Duration SETUP_LIMIT = Duration.ofMinutes(5);
     private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("damage.seconds", 120));
@@ -100,6 +101,9 @@ final class Site {
         assertThat(acknowledged).isNotEmpty();
         disks.keySet().forEach(lab::powerOff);
         disks.values().forEach(disk -> disk.copy(PRISTINE).replaceWith(disk));
+        if (setup == Setup.SQLITE) {
+            Files.createLink(originalLastCommit(), files().path(LAST_COMMIT));
+        }
     }
 
     /** Restarts the server, because a new SQLite database has all its data in the write-ahead log. */
@@ -128,6 +132,7 @@ final class Site {
 
     /** Boots h1, verifies the cluster, and powers h1 off. */
     Outcome start() throws IOException {
+        restoreLastCommitInode();
         lab.powerOn(HOST);
         try {
             spawn(HOST);
@@ -142,6 +147,20 @@ final class Site {
         } finally {
             lab.powerOff(HOST);
         }
+    }
+
+    /** Moves the file's content to its original inode, because a server that finds a copy assumes a restored backup. */
+    private void restoreLastCommitInode() throws IOException {
+        Path file = files().path(LAST_COMMIT);
+        if (Files.exists(file)) {
+            Files.write(originalLastCommit(), Files.readAllBytes(file));
+            Files.delete(file);
+            Files.createLink(file, originalLastCommit());
+        }
+    }
+
+    private Path originalLastCommit() {
+        return files().path("/var/lib/last-commit");
     }
 
     /** The output of h1's last start. */

@@ -7,9 +7,6 @@ import java.util.stream.Stream;
 /** Damage that Kvorum cannot detect, as listed in the known limitations. These cases run too; their failures are counted separately. */
 enum Undetectable {
     DATABASE_BIT("FLIP \\S*/(state\\.db|meta\\.db|metadata\\.db): ", "values in SQLite and bbolt have no checksums"),
-    SQLITE_LOG(
-            "\\w+ \\S*/state\\.db-wal: acknowledged writes",
-            "SQLite takes a damaged write-ahead log for an interrupted write"),
     IMAGE_LAYER("\\w+ \\S*/snapshots/\\d+/fs/", "containerd keeps no checksums of unpacked layers");
 
     final String reason;
