@@ -16,6 +16,7 @@ import io.kvorum.scheduler.Scheduler;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.scheduler.SchedulerObserver;
 import io.kvorum.testcluster.node.SimulatedKubelet;
+import io.kvorum.testcluster.node.SimulatedLoadBalancers;
 import io.kvorum.testcluster.node.SimulatedVolumes;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -80,10 +81,12 @@ final class Reconcilers implements AutoCloseable {
         var objects = new ObjectApi(client);
         var kubelet = parts.started("kubelet", new SimulatedKubelet(objects, informers, clock));
         var volumes = parts.started("volumes", new SimulatedVolumes(objects, informers));
+        var loadBalancers = parts.started("load balancers", new SimulatedLoadBalancers(objects, informers));
         controllers.start();
         scheduler.start();
         kubelet.start();
         volumes.start();
+        loadBalancers.start();
         timeSkipper.complete(time -> {
             controllers.skipTime(time);
             scheduler.skipTime(time);

@@ -85,6 +85,7 @@ public final class SimulatedKubelet extends KeyedController {
             }
             simulation.start(hostIp, podIp.get());
         }
+        simulation.followImages();
         Optional<Duration> next = simulation.passTime();
         simulation.updateConditions();
         if (!tree.path("status").equals(before)) {

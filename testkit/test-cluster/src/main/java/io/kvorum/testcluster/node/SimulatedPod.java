@@ -79,6 +79,35 @@ public final class SimulatedPod {
         return added;
     }
 
+    /** Restarts the containers and sidecars whose image has changed. */
+    void followImages() {
+        followImages("containers", "containerStatuses");
+        followImages("initContainers", "initContainerStatuses");
+    }
+
+    private void followImages(String specs, String statuses) {
+        for (ObjectNode spec : Tree.objects(pod, "spec", specs)) {
+            String image = Tree.text(spec, "image");
+            Tree.objects(status, statuses).stream()
+                    .filter(each -> Tree.text(each, "name").equals(Tree.text(spec, "name")))
+                    // A status from a snapshot has an image ID, and the name as its runtime resolved it.
+                    .filter(each -> !Tree.text(each, "image").equals(image)
+                            && (Tree.text(each, "imageID").isEmpty()
+                                    || Tree.number(pod, "metadata", "generation")
+                                            > Tree.numberOr(1, status, "observedGeneration")))
+                    .filter(each -> !Tree.has(each, "state", "terminated"))
+                    .forEach(each -> replace(each, image));
+        }
+    }
+
+    private void replace(ObjectNode container, String image) {
+        if (Tree.has(container, "state", "running")) {
+            terminate(container, 0);
+            container.set("lastState", container.path("state"));
+        }
+        restart(container.put("image", image).put("imageID", ""));
+    }
+
     /** Applies the deadline and ends back-offs; returns the time until the next of these. */
     Optional<Duration> passTime() {
         List<Duration> pending = new ArrayList<>();
