@@ -12,8 +12,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- No JVM flag that a user's project would lack. -->
-    <argLine>-Xmx1g ${test.compilers}</argLine>
+    <!-- No JVM flag that a user's project needs. The cache is off, so that a build leaves nothing in the home directory. -->
+    <argLine>-Xmx1g -Dkvorum.cache=off ${test.compilers}</argLine>
   </properties>
 
   <dependencies>
@@ -38,6 +38,35 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <version>7.0.11</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>7.0.11</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-junit</artifactId>
+      <version>3.33.2</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -70,16 +99,27 @@
   <build>
     <resources>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <directory>../test-cluster/target/packed</directory>
       </resource>
     </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Its JUnit services need all of Quarkus. -->
+          <classpathDependencyExcludes>io.quarkus:quarkus-junit</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <!-- The runtime is already compressed, and every test run reads it. -->
+            <!-- The runtime is already compressed. -->
             <compress>false</compress>
             <manifestEntries>
               <Automatic-Module-Name>io.kvorum.testkit</Automatic-Module-Name>
@@ -123,6 +163,7 @@
                 <configuration>
                   <doclint>all,-missing</doclint>
                   <detectOfflineLinks>false</detectOfflineLinks>
+                  <excludePackageNames>io.kvorum.testkit.process,io.kvorum.testkit.run</excludePackageNames>
                   <quiet>true</quiet>
                 </configuration>
               </execution>

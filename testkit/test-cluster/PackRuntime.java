@@ -14,6 +14,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -36,9 +37,11 @@ final class PackRuntime {
         Path output = Path.of(arguments[0], "packed/io/kvorum/testkit/runtime.jar");
         List<Path> classPath =
                 Stream.of(arguments[1].split(File.pathSeparator)).map(Path::of).toList();
+        Path checksum = output.resolveSibling("runtime.crc");
         Path stamp = Path.of(arguments[0], "packed.inputs");
         String inputs = fingerprint(classPath);
         if (Files.exists(output)
+                && Files.exists(checksum)
                 && Files.exists(stamp)
                 && Files.readString(stamp).equals(inputs)) {
             return;
@@ -48,6 +51,9 @@ final class PackRuntime {
             pack.addAll(element);
         }
         pack.write(output);
+        var crc = new CRC32C();
+        crc.update(Files.readAllBytes(output));
+        Files.writeString(checksum, Long.toHexString(crc.getValue()));
         Files.writeString(stamp, inputs);
     }
 

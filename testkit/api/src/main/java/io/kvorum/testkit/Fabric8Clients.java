@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.kvorum.testkit.process.Session;
 import java.util.List;
 
 /** Creates fabric8 clients, with only the methods that versions 6, 7 and 8 have in common. Thread-safe. */

@@ -1,5 +1,7 @@
 package io.kvorum.testkit;
 
+import io.kvorum.testkit.process.Session;
+
 /** An injected fault. It ends when it or its {@link Kvorum} is closed. Thread-safe. */
 public final class Fault implements AutoCloseable {
     private final Session session;

@@ -17,11 +17,14 @@ final class Injections implements AutoCloseable {
     private static final String OFFICIAL = "io.kubernetes.client.openapi.ApiClient";
 
     private final Kvorum kvorum;
+    private final Runnable release;
     private final Map<Class<?>, Object> clients = new HashMap<>();
     private final List<Runnable> closers = new ArrayList<>();
 
-    Injections(Kvorum kvorum) {
+    /** @param release runs after the clients are closed */
+    Injections(Kvorum kvorum, Runnable release) {
         this.kvorum = kvorum;
+        this.release = release;
     }
 
     static boolean isSupported(Class<?> type, boolean isKubeconfig) {
@@ -61,7 +64,8 @@ final class Injections implements AutoCloseable {
         try {
             closers.forEach(Runnable::run);
         } finally {
-            kvorum.close();
+            release.run();
+            kvorum.deleteFiles();
         }
     }
 }

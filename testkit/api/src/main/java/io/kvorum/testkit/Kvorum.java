@@ -1,5 +1,9 @@
 package io.kvorum.testkit;
 
+import io.kvorum.testkit.process.Session;
+import io.kvorum.testkit.run.ClusterSettings;
+import io.kvorum.testkit.run.KubeconfigFile;
+import io.kvorum.testkit.run.TestRun;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>On Java 25 or later the cluster runs in this JVM, in its own class loader. On Java 17 to 24 it runs in a child process, which needs
- * an installed JDK 25.
+ * <p>The cluster runs in a child process that ends with this JVM. On Java 17 to 24, that needs an installed JDK 25.
  *
  * <p>Methods throw {@link IllegalArgumentException} for invalid input, {@link IllegalStateException} if this object is closed or the
  * cluster fails, and {@link AssertionError} if a wait times out.
@@ -36,11 +39,15 @@ public final class Kvorum implements AutoCloseable {
     private final @Nullable Kvorum parent;
     private final KubeconfigFile file;
 
-    private Kvorum(Session session, boolean isShared, @Nullable Kvorum parent) {
+    Kvorum(Session session, boolean isShared, @Nullable Kvorum parent) {
+        this(session, isShared, parent, new KubeconfigFile(session));
+    }
+
+    Kvorum(Session session, boolean isShared, @Nullable Kvorum parent, KubeconfigFile file) {
         this.session = session;
         this.isShared = isShared;
         this.parent = parent;
-        this.file = new KubeconfigFile(session);
+        this.file = file;
     }
 
     /** Starts a cluster with one node. */
@@ -86,7 +93,7 @@ public final class Kvorum implements AutoCloseable {
      * and roles, policies and webhooks are in effect.
      */
     public void apply(Path fileOrDirectory) {
-        session.call("apply", fileOrDirectory.toAbsolutePath());
+        session.call("apply", fileOrDirectory.toUri());
     }
 
     /**
@@ -127,7 +134,8 @@ public final class Kvorum implements AutoCloseable {
 
     /**
      * Selects API requests to inject a fault into. On a namespace's view, these are the requests for that namespace or with its kubeconfig.
-     * The requests of the built-in controllers are never affected.
+     * In a {@link KvorumTest} that does not run in parallel, they include those of default clients. The requests of the built-in controllers
+     * are never affected. A fault that matches no request is reported on standard error.
      *
      * @param verbs verbs as in RBAC, separated by commas, such as {@code update,patch}; {@code *} for all
      * @param resource such as {@code configmaps} or {@code shops/status}; {@code shops/*} includes all subresources; {@code *} for all
@@ -175,17 +183,16 @@ public final class Kvorum implements AutoCloseable {
         if (parent != null) {
             parent.namespaces.remove(this);
         }
-        session.call("close");
+        session.close("namespace " + namespace());
     }
 
-    private void deleteFiles() {
+    void deleteFiles() {
         namespaces.forEach(Kvorum::deleteFiles);
         file.delete();
     }
 
     /** Configures and starts a cluster. Not thread-safe. */
     public static final class Builder {
-        private static final int MAX_NODES = 250;
 
         private final List<Path> manifests = new ArrayList<>();
         private int nodes = 1;
@@ -195,11 +202,7 @@ public final class Kvorum implements AutoCloseable {
 
         /** Sets the number of simulated nodes, from 0 to 250. They are named {@code node-1}, {@code node-2} and so on. The default is 1. */
         public Builder nodes(int count) {
-            if (count < 0 || count > MAX_NODES) {
-                throw new IllegalArgumentException(
-                        "the number of nodes must be from 0 to " + MAX_NODES + ", got " + count);
-            }
-            nodes = count;
+            nodes = ClusterSettings.checkNodes(count);
             return this;
         }
 
@@ -217,11 +220,7 @@ public final class Kvorum implements AutoCloseable {
 
         /** Starts the cluster, and returns when its API accepts requests. */
         public Kvorum start() {
-            return start(ClusterRuntimes.shared(), false);
-        }
-
-        Kvorum start(ClusterRuntime runtime, boolean isShared) {
-            var kvorum = new Kvorum(Session.start(runtime, nodes, snapshot), isShared, null);
+            var kvorum = new Kvorum(Session.start(TestRun.current(), nodes, snapshot), false, null);
             try {
                 manifests.forEach(kvorum::apply);
                 return kvorum;

@@ -1,48 +1,34 @@
 package io.kvorum.testkit;
 
+import io.kvorum.testkit.run.Applications;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
-import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Implements {@link KvorumTest}. All state is in JUnit's stores, which close it. Thread-safe. */
+/** Opens the clusters and namespaces of a {@link KvorumTest}, and injects its fields and parameters. Stateless. */
 final class KvorumExtension
-        implements BeforeAllCallback, TestInstancePreConstructCallback, BeforeEachCallback, ParameterResolver {
-    private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(KvorumExtension.class);
-
-    private static final String OPERATOR_SDK = "io.javaoperatorsdk.operator.junit.";
-
-    /** The identity of a shared cluster. */
-    private record Settings(int nodes, List<String> manifests, String snapshot) {
-        static Settings of(KvorumTest annotation) {
-            return new Settings(annotation.nodes(), List.of(annotation.manifests()), annotation.snapshot());
-        }
-
-        Kvorum start(boolean isShared) {
-            Kvorum.Builder builder = Kvorum.builder().nodes(nodes);
-            manifests.forEach(path -> builder.manifests(Path.of(path)));
-            if (!snapshot.isEmpty()) {
-                builder.snapshot(Path.of(snapshot));
-            }
-            return builder.start(ClusterRuntimes.shared(), isShared);
-        }
-    }
+        implements BeforeAllCallback,
+                TestInstancePreConstructCallback,
+                BeforeEachCallback,
+                AfterTestExecutionCallback,
+                ParameterResolver {
+    private static final ExtensionContext.Namespace CLASS_VALUES =
+            ExtensionContext.Namespace.create(KvorumExtension.class);
 
     /** From JUnit 5.12 on, this gives constructors and field initializers the namespace and cluster of their test. */
     @Override
@@ -51,74 +37,77 @@ final class KvorumExtension
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) {
-        rejectStaticOperatorExtension(context.getRequiredTestClass());
-        if (isPerTest(context)) {
-            // Until a test starts, a default client must not fall back to the developer's own cluster.
-            stored(
-                    context,
-                    "no kubeconfig",
-                    () -> DefaultKubeconfig.set(Path.of("kvorum-has-no-cluster-outside-a-test")));
-        } else {
-            useAsDefault(context);
-        }
-        injectFields(context.getRequiredTestClass(), null, context);
+    public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
+        ContextClusters.open(context);
     }
 
     @Override
-    public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
-        if (isPerTest(context) && context.getTestMethod().isPresent()) {
-            useAsDefault(context);
+    public void beforeAll(ExtensionContext context) {
+        ContextClusters.open(context);
+        injectFields(context.getRequiredTestClass(), null, context, () -> ContextClusters.injections(context));
+        if (ContextClusters.hasCluster(context)) {
+            // There is an instance only with @TestInstance(PER_CLASS).
+            context.getTestInstance()
+                    .map(Applications::actualInstance)
+                    .ifPresent(instance -> injectFields(
+                            instance.getClass(), instance, context, () -> ContextClusters.separateInjections(context)));
         }
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        if (isPerTest(context)) {
-            useAsDefault(context);
-        }
-        context.getRequiredTestInstances()
-                .getAllInstances()
-                .forEach(instance -> injectFields(instance.getClass(), instance, context));
+        Injections injections = ContextClusters.injections(context);
+        context.getRequiredTestInstances().getAllInstances().stream()
+                .map(Applications::actualInstance)
+                .forEach(instance -> injectFields(instance.getClass(), instance, context, () -> injections));
     }
 
     @Override
+    public void afterTestExecution(ExtensionContext context) {
+        ContextClusters.injections(context).kvorum().session().call("end-test");
+    }
+
+    /** A parameter with an annotation such as {@code Autowired} or {@code Mock} is left to that annotation's extension. */
+    @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return Injections.isSupported(parameter.getParameter().getType(), parameter.isAnnotated(Kubeconfig.class));
+        boolean isKubeconfig = parameter.isAnnotated(Kubeconfig.class);
+        boolean isClaimed = Stream.concat(
+                        Stream.of(parameter.getParameter().getAnnotations()),
+                        parameter.getDeclaringExecutable() instanceof Constructor<?> constructor
+                                ? Stream.of(constructor.getAnnotations())
+                                : Stream.empty())
+                .anyMatch(each -> !each.annotationType().getSimpleName().matches("(?i).*null.*"));
+        return (isKubeconfig || !isClaimed)
+                && Injections.isSupported(parameter.getParameter().getType(), isKubeconfig);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return injections(context).get(parameter.getParameter().getType());
+        return ContextClusters.injections(context).get(parameter.getParameter().getType());
     }
 
-    /** A static field is initialized before the cluster exists, so its extension would deploy to the developer's own cluster. */
-    static void rejectStaticOperatorExtension(Class<?> testClass) {
-        for (Field field : AnnotationSupport.findAnnotatedFields(testClass, RegisterExtension.class)) {
-            if (Modifier.isStatic(field.getModifiers())
-                    && field.getType().getName().startsWith(OPERATOR_SDK)) {
-                throw new ExtensionConfigurationException(
-                        "the field %s must not be static: its client was created before the test cluster, and would use your own kubeconfig"
-                                .formatted(field.getName()));
-            }
-        }
-    }
-
-    private static void useAsDefault(ExtensionContext context) {
-        Path kubeconfig = injections(context).kvorum().kubeconfig();
-        stored(context, "default kubeconfig", () -> DefaultKubeconfig.set(kubeconfig));
-    }
-
-    /** @param instance null for the static fields */
-    private static void injectFields(Class<?> type, @Nullable Object instance, ExtensionContext context) {
+    /**
+     * Sets the fields that are null or hold their class's value, until the context ends.
+     *
+     * @param instance null for the static fields
+     */
+    @SuppressWarnings("ReferenceEquality") // an equal value that the test has assigned must stay
+    private static void injectFields(
+            Class<?> type, @Nullable Object instance, ExtensionContext context, Supplier<Injections> injections) {
+        ExtensionContext.Store classValues = context.getStore(CLASS_VALUES);
         for (Field field : ReflectionSupport.findFields(
                 type, each -> isInjectable(each, instance == null), HierarchyTraversalMode.TOP_DOWN)) {
             try {
                 field.setAccessible(true);
-                if (field.get(instance) == null) {
-                    field.set(instance, injections(context).get(field.getType()));
-                    // The field can outlive its value: it is static, or JUnit reuses the instance.
-                    stored(context, field, () -> (AutoCloseable) () -> field.set(instance, null));
+                Object before = field.get(instance);
+                if (before == null
+                        || (classValues.get(field) instanceof Optional<?> ofClass && ofClass.orElseThrow() == before)) {
+                    Object value = injections.get().get(field.getType());
+                    field.set(instance, value);
+                    if (instance != null && context.getTestMethod().isEmpty()) {
+                        classValues.put(field, Optional.of(value)); // wrapped, so that the store does not close it
+                    }
+                    ContextClusters.stored(context, field, () -> (AutoCloseable) () -> field.set(instance, before));
                 }
             } catch (IllegalAccessException e) {
                 throw new ExtensionConfigurationException("failed to set the field " + field, e);
@@ -133,59 +122,5 @@ final class KvorumExtension
                 && !Modifier.isFinal(field.getModifiers())
                 && (isKubeconfig || field.getAnnotations().length == 0)
                 && Injections.isSupported(field.getType(), isKubeconfig);
-    }
-
-    private static Injections injections(ExtensionContext context) {
-        return stored(context, Injections.class, () -> new Injections(newKvorum(context)));
-    }
-
-    private static Kvorum newKvorum(ExtensionContext context) {
-        KvorumTest annotation = annotation(context);
-        Settings settings = Settings.of(annotation);
-        if (annotation.cluster() == KvorumTest.Cluster.PER_TEST) {
-            if (context.getTestMethod().isEmpty()) {
-                throw new ExtensionConfigurationException(
-                        "with @KvorumTest(cluster = PER_TEST) there is no cluster outside a test; inject it into a test method, a @BeforeEach method or an instance field");
-            }
-            return settings.start(false);
-        }
-        if (declaredAnnotation(context).isEmpty()) {
-            return injections(context.getParent().orElseThrow()).kvorum().newNamespace();
-        }
-        return annotation.cluster() == KvorumTest.Cluster.PER_CLASS
-                ? settings.start(false)
-                : stored(context.getRoot(), settings, () -> settings.start(true))
-                        .newNamespace();
-    }
-
-    private static boolean isPerTest(ExtensionContext context) {
-        return annotation(context).cluster() == KvorumTest.Cluster.PER_TEST;
-    }
-
-    /** Returns the annotation of the test's class or, for a nested class without one, of the nearest enclosing class. */
-    private static KvorumTest annotation(ExtensionContext context) {
-        return declaredAnnotation(context)
-                .orElseGet(() -> annotation(context.getParent().orElseThrow()));
-    }
-
-    private static Optional<KvorumTest> declaredAnnotation(ExtensionContext context) {
-        return AnnotationSupport.findAnnotation(context.getElement(), KvorumTest.class);
-    }
-
-    /** Returns the value of exactly this context, not of a parent. JUnit closes the values of a context in reverse order. */
-    @SuppressWarnings({"deprecation", "unchecked"}) // JUnit 5 lacks the replacement; each key has one type
-    private static <T extends AutoCloseable> T stored(ExtensionContext context, Object key, Supplier<T> creation) {
-        Object held = context.getStore(STORE)
-                .getOrComputeIfAbsent(List.of(context.getUniqueId(), key), unused -> new Held(creation.get()));
-        return (T) ((Held) Objects.requireNonNull(held)).value();
-    }
-
-    /** JUnit closes a {@code CloseableResource} up to version 5.12, and an {@code AutoCloseable} in later ones. */
-    @SuppressWarnings({"deprecation", "try"})
-    private record Held(AutoCloseable value) implements AutoCloseable, ExtensionContext.Store.CloseableResource {
-        @Override
-        public void close() throws Exception {
-            value.close();
-        }
     }
 }

@@ -23,14 +23,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * KubernetesClient}, the official client's {@code ApiClient}, and a {@link Kubeconfig}. Static fields and the parameters of {@code
  * BeforeAll} methods get a namespace that lasts for the class. Injected objects are closed automatically.
  *
- * <p>While the class runs, the system property {@code kubeconfig} names its cluster, so that code that creates a fabric8 client with the
- * default configuration uses this cluster.
+ * <p>In a run that includes such a class, fabric8 clients with the default configuration use a test cluster, in all classes. A test
+ * fails before it runs if one of its clients would use another cluster. The configuration parameter {@code kvorum.isolation=class} leaves
+ * the other classes alone, and {@code kvorum.isolation=unchecked} also omits the checks.
  */
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-@ExtendWith(KvorumExtension.class)
+@ExtendWith({KvorumExtension.class, IsolationExtension.class})
 public @interface KvorumTest {
     /** The lifetime of the cluster. */
     Cluster cluster() default Cluster.SHARED;
@@ -38,7 +39,10 @@ public @interface KvorumTest {
     /** The number of simulated nodes, from 0 to 250. */
     int nodes() default 1;
 
-    /** Files or directories to {@linkplain Kvorum#apply apply} when the cluster starts, relative to the working directory. */
+    /**
+     * Files or directories to {@linkplain Kvorum#apply apply} when the cluster starts: relative to the working directory, or resources such as
+     * {@code classpath:META-INF/fabric8}. Objects that an earlier class has deleted are applied again.
+     */
     String[] manifests() default {};
 
     /** An etcd snapshot with the cluster's initial objects; empty for none. */

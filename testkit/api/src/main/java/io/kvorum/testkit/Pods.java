@@ -1,5 +1,6 @@
 package io.kvorum.testkit;
 
+import io.kvorum.testkit.process.Session;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.kvorum.testkit;
 
+import io.kvorum.testkit.process.Session;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -45,10 +46,11 @@ public final class Wait {
     }
 
     /**
-     * Waits until a field has a value.
+     * Waits until a field has a value. A field that is omitted from an existing parent has the value 0, false or "".
      *
-     * @param path such as {@code status.readyReplicas} or {@code spec.containers.0.image}; a JSON Pointer if a name contains a dot
+     * @param path such as {@code spec.containers[0].image} or {@code metadata.labels['example.com/app']}, or a JSON Pointer
      * @param value a string, number or boolean
+     * @throws IllegalArgumentException if the resource's schema does not allow the field or the value
      */
     public void field(String path, Object value) {
         session.call("await", resource, name, timeout, "field", path, value);

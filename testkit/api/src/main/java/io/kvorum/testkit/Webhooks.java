@@ -1,5 +1,6 @@
 package io.kvorum.testkit;
 
+import io.kvorum.testkit.process.Session;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @KvorumTest(cluster = KvorumTest.Cluster.PER_CLASS)
 class FaultsTest {
@@ -131,5 +134,39 @@ class FaultsTest {
                 code.complete(cause.asClientException().getCode());
             }
         };
+    }
+
+    @Test
+    void faultsAndWaitsCoverADefaultClientInItsOwnNamespace() {
+        try (KubernetesClient operator = new KubernetesClientBuilder().build()) {
+            Samples.create(operator, "apiVersion: v1\nkind: Namespace\nmetadata: {name: of-operator}");
+            Runnable write = () -> operator.resource(Samples.configMap("a"))
+                    .inNamespace("of-operator")
+                    .create();
+            Fault fault = kvorum.requests("*", "configmaps").times(2).reject(403, "no");
+
+            assertThat(codeOf(write)).isEqualTo(403);
+            assertThat(codeOf(() -> Samples.create(operator, Samples.configMap("a"))))
+                    .isEqualTo(403);
+            write.run();
+
+            assertThat(fault.count()).isEqualTo(2);
+            kvorum.await("configmap", "a").within(Duration.ZERO).exists();
+            assertThatThrownBy(() ->
+                            kvorum.await("configmap", "a").within(Duration.ZERO).deleted())
+                    .hasMessageContaining("of-operator/a to be deleted");
+        }
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void faultOfAParallelTestSparesDefaultClients() {
+        try (KubernetesClient operator = new KubernetesClientBuilder().build()) {
+            kvorum.requests("get", "serviceaccounts").reject(403, "no");
+
+            assertThat(operator.serviceAccounts().withName("default").get()).isNotNull();
+            assertThat(codeOf(() -> client.serviceAccounts().withName("default").get()))
+                    .isEqualTo(403);
+        }
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -13,8 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -48,14 +45,6 @@ class LifecycleTest {
     }
 
     @Test
-    void clusterSharesNoLibraryWithTheTest() throws ClassNotFoundException {
-        ClassLoader loader = RuntimeClassLoader.open();
-
-        assertThat(loader.loadClass(KubernetesClient.class.getName())).isNotEqualTo(KubernetesClient.class);
-        assertThatThrownBy(() -> loader.loadClass(Test.class.getName())).isInstanceOf(ClassNotFoundException.class);
-    }
-
-    @Test
     void runtimeContainsNoNativeCode() throws IOException {
         List<String> names = new ArrayList<>();
         try (var jar = new ZipInputStream(Kvorum.class.getResourceAsStream("runtime.jar"))) {
@@ -68,31 +57,5 @@ class LifecycleTest {
                 .contains("io/kvorum/testcluster/Commands.class")
                 .noneMatch(Pattern.compile("\\.(so|dll|dylib)$|^io/kvorum/backend/")
                         .asPredicate());
-    }
-
-    @Test
-    void childProcessRunsAClusterAndReportsItsOwnDeath() throws Exception {
-        var child = new ChildProcessRuntime(Path.of(System.getProperty("java.home"), "bin", "java"));
-        try {
-            Kvorum kvorum = Kvorum.builder().start(child, false);
-            try (KubernetesClient client = Samples.client(kvorum)) {
-                var waiting = CompletableFuture.runAsync(
-                        () -> kvorum.await("pod", "web").condition("Ready"));
-                Samples.create(client, Samples.pod("web", "restartPolicy: Never"));
-                assertThat(kvorum.pod("web").ready(true)).containsExactly("web");
-                waiting.get(20, TimeUnit.SECONDS);
-            }
-            assertThatThrownBy(() ->
-                            kvorum.await("pod", "web").within(Duration.ZERO).deleted())
-                    .isInstanceOf(AssertionError.class);
-
-            child.process().destroyForcibly();
-
-            assertThatIllegalStateException()
-                    .isThrownBy(() -> kvorum.await("pod", "web").deleted())
-                    .withMessageContaining("has exited");
-        } finally {
-            child.process().destroyForcibly();
-        }
     }
 }

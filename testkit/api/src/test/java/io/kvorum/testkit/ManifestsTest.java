@@ -3,9 +3,11 @@ package io.kvorum.testkit;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,5 +91,18 @@ class ManifestsTest {
                 .isThrownBy(() ->
                         Kvorum.builder().snapshot(directory.resolve("text.db")).start())
                 .withMessageContaining("failed to load the snapshot");
+    }
+
+    @Test
+    void directoryInAJarIsApplied() throws IOException {
+        try (var jar = FileSystems.newFileSystem(directory.resolve("my lib.jar"), Map.of("create", "true"))) {
+            Path generated = Files.createDirectories(jar.getPath("META-INF/fabric8"));
+            Files.writeString(generated.resolve("a-v1.yml"), Samples.configMap("from-jar"));
+            Files.writeString(generated.resolve("a-v1beta1.yml"), "kind: Obsolete");
+        }
+
+        kvorum.session().call("apply", "jar:" + directory.resolve("my lib.jar").toUri() + "!/META-INF/fabric8");
+
+        kvorum.await("configmap", "from-jar").within(Duration.ZERO).exists();
     }
 }

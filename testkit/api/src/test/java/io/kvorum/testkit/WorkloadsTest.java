@@ -172,4 +172,39 @@ class WorkloadsTest {
                 .isThrownBy(() -> kvorum.await("deploymnt", "web").exists())
                 .withMessageContaining("no resource \"deploymnt\"");
     }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void changedImageRestartsTheContainer() {
+        Samples.create(client, Samples.pod("web", "restartPolicy: Always"));
+        kvorum.await("pod", "web").condition("Ready");
+
+        client.pods()
+                .withName("web")
+                .patch(
+                        PatchContext.of(PatchType.STRATEGIC_MERGE),
+                        "{\"spec\": {\"containers\": [{\"name\": \"main\", \"image\": \"nginx:2\"}]}}");
+
+        kvorum.await("pod", "web").field("status.containerStatuses[0].image", "nginx:2");
+        kvorum.await("pod", "web").within(Duration.ZERO).field("status.containerStatuses[0].restartCount", 1);
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void loadBalancerWithoutAClassGetsAnAddress() {
+        String service =
+                "apiVersion: v1\nkind: Service\nmetadata: {name: %s}\nspec: {type: LoadBalancer, ports: [{port: 80}], %s}";
+        Samples.create(client, service.formatted("other", "loadBalancerClass: example.com/other"));
+        Samples.create(client, service.formatted("web", "clusterIP: 10.43.0.77"));
+
+        kvorum.await("service", "web").field("status.loadBalancer.ingress[0].ip", "198.18.0.77");
+
+        assertThat(client.services()
+                        .withName("other")
+                        .get()
+                        .getStatus()
+                        .getLoadBalancer()
+                        .getIngress())
+                .isEmpty();
+    }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.testcluster;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Key;
@@ -54,6 +55,10 @@ final class ClusterReader {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the cluster has no resource \"%s\"; check the spelling, or apply its CustomResourceDefinition first"
                                 .formatted(resource)));
+    }
+
+    Catalogue catalogue() {
+        return registry.kinds();
     }
 
     Optional<ResourceType> typeOf(JsonNode object) {

@@ -3,10 +3,12 @@ package io.kvorum.testcluster;
 import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.model.Revision;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.testcluster.node.PodChange;
 import io.kvorum.testcluster.request.InjectedFault;
+import io.kvorum.testcluster.request.OpenScopes;
 import io.kvorum.testcluster.request.RequestPattern;
 import io.kvorum.testcluster.request.Scope;
 import java.io.PrintWriter;
@@ -25,13 +27,21 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point of kvorum-testkit. Requests and responses are lists of strings, so that they can cross a class loader or a pipe. A
+ * The entry point of kvorum-testkit. Requests and responses are lists of strings, so that the two processes share no classes. A
  * request is the command, the token of a scope, and the arguments. A response is {@code ok} and the results, or the kind of failure
  * ({@code argument}, {@code state} or {@code assertion}) and a message. Thread-safe.
  */
 public final class Commands implements UnaryOperator<List<String>> {
     /** The cluster and the scope of a token. */
-    private record Session(TestCluster cluster, Scope scope) {}
+    private record Session(TestCluster cluster, Scope scope, Revision opened) {
+        OpenScopes scopes() {
+            return cluster.filter().scopes();
+        }
+
+        List<String> namespaces() {
+            return scopes().namespacesOf(scope);
+        }
+    }
 
     private final Map<String, Session> sessions = new ConcurrentHashMap<>();
     private final Map<String, InjectedFault> faults = new ConcurrentHashMap<>();
@@ -73,6 +83,7 @@ public final class Commands implements UnaryOperator<List<String>> {
             case "close" -> close(token);
             case "remove-fault" -> removeFault(arguments.get(0));
             case "webhook-identity" -> webhookIdentity();
+            case "find-call" -> findCall(arguments);
             default -> run(command, session(token), arguments);
         };
     }
@@ -81,6 +92,7 @@ public final class Commands implements UnaryOperator<List<String>> {
         TestCluster cluster = session.cluster();
         return switch (command) {
             case "new-namespace" -> newNamespace(session);
+            case "default-token" -> List.of(session.scopes().defaultToken());
             case "now" -> List.of(cluster.clock().instant().toString());
             case "await" -> await(session, arguments);
             case "change-pods" -> changePods(session, arguments);
@@ -99,9 +111,23 @@ public final class Commands implements UnaryOperator<List<String>> {
     private void perform(String command, Session session, List<String> arguments) throws InterruptedException {
         TestCluster cluster = session.cluster();
         switch (command) {
-            case "apply" ->
+            case "apply" -> {
+                session.scopes()
+                        .recordWrite(
+                                session.scope().namespace(), session.scope().token());
                 cluster.manifests()
-                        .apply(Path.of(arguments.get(0)), session.scope().namespace());
+                        .apply(ManifestFiles.read(arguments), session.scope().namespace());
+            }
+            case "restore" ->
+                cluster.manifests()
+                        .restore(ManifestFiles.read(arguments), session.scope().namespace());
+            case "run-alone" -> session.scopes().runAlone(session.scope());
+            case "end-test" -> session.scopes().endTest(session.scope());
+            case "clean-default-namespace" -> {
+                if (session.scopes().hasUsedDefaultNamespace(session.scope())) {
+                    cluster.purge().removeNewer("default", session.opened());
+                }
+            }
             case "advance-clock" -> cluster.advanceClock(Duration.parse(arguments.get(0)));
             case "close-watches" -> cluster.filter().closeWatches(session.scope());
             case "expire-history" -> cluster.expireHistory();
@@ -138,45 +164,44 @@ public final class Commands implements UnaryOperator<List<String>> {
     }
 
     private List<String> open(TestCluster cluster, Scope scope) {
-        sessions.put(scope.token(), new Session(cluster, scope));
-        cluster.filter().open(scope);
+        sessions.put(scope.token(), new Session(cluster, scope, cluster.revision()));
+        cluster.filter().scopes().open(scope);
         return List.of(
                 scope.token(), scope.namespace(), cluster.url(), credentials().caPem());
     }
 
-    /** Closes a scope and the scopes that were created from it. */
+    /** Closes a scope and the scopes that were created from it, and returns their faults that matched no request. */
     private List<String> close(String token) {
         Session closing = sessions.get(token);
         if (closing == null) {
             return List.of();
         }
         TestCluster cluster = closing.cluster();
+        List<String> unmatched = faults.values().stream()
+                .filter(fault -> fault.scope().isWithin(closing.scope()) && fault.count() == 0)
+                .map(fault -> fault.pattern().toString())
+                .sorted()
+                .toList();
         for (Session session : List.copyOf(sessions.values())) {
             Scope scope = session.scope();
             if (scope.isWithin(closing.scope()) && sessions.remove(scope.token(), session)) {
                 faults.values().removeIf(fault -> fault.scope().equals(scope));
                 cluster.filter().close(scope);
                 if (!closing.scope().isCluster()) {
-                    cluster.removeNamespace(scope.namespace());
+                    cluster.purge().remove(scope.namespace());
                 }
             }
         }
         if (closing.scope().isCluster()) {
             cluster.close();
         }
-        return List.of();
+        return unmatched;
     }
 
     /** The arguments are the resource, the name, the timeout, the expectation and its details. */
     private static List<String> await(Session session, List<String> arguments) throws InterruptedException {
         ClusterReader reader = session.cluster().reader();
-        String[] name = arguments.get(1).split("/", 2);
-        var wait = new ObjectWait(
-                reader,
-                ClusterReader.path(
-                        reader.type(arguments.get(0)),
-                        name.length == 2 ? name[0] : session.scope().namespace(),
-                        name[name.length - 1]));
+        var wait = ObjectWait.of(reader, arguments.get(0), arguments.get(1), session::namespaces);
         Duration timeout = Duration.parse(arguments.get(2));
         switch (arguments.get(3)) {
             case "exists" -> wait.exists(timeout);
@@ -190,7 +215,7 @@ public final class Commands implements UnaryOperator<List<String>> {
 
     /** The arguments are {@code name} or {@code labels}, its value, the timeout, the change and its value. */
     private static List<String> changePods(Session session, List<String> arguments) throws InterruptedException {
-        var pods = new PodCommands(session.cluster(), session.scope().namespace());
+        var pods = new PodCommands(session.cluster(), session::namespaces);
         Duration timeout = Duration.parse(arguments.get(2));
         PodChange change = switch (arguments.get(3)) {
             case "exit" -> new PodChange.Exit(Integer.parseInt(arguments.get(4)));
@@ -229,5 +254,16 @@ public final class Commands implements UnaryOperator<List<String>> {
     private List<String> webhookIdentity() {
         Identity identity = credentials().issueWebhookIdentity();
         return List.of(Base64.getEncoder().encodeToString(identity.key().getEncoded()), Pem.encode(identity.chain()));
+    }
+
+    /** The arguments are the test class, the methods to find, whether it starts an application, and the class directories. */
+    private static List<String> findCall(List<String> arguments) {
+        var search = new CallSearch(
+                arguments.stream().skip(3).map(Path::of).toList(),
+                List.of(arguments.get(1).split(",")));
+        return (Boolean.parseBoolean(arguments.get(2))
+                        ? search.fromApplicationAnd(arguments.get(0))
+                        : search.from(arguments.get(0)))
+                .stream().toList();
     }
 }

@@ -3,38 +3,20 @@ package io.kvorum.testcluster;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.ApiServer;
-import io.kvorum.manifests.ManifestObjects;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.request.ObjectPath;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.kvorum.testcluster.ManifestFiles.Manifest;
 import java.net.URI;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.FileVisitOption;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Applies manifest files, and redirects webhooks to the test. Each method returns when its writes are in effect. Thread-safe. */
 final class ManifestLoader {
-    private static final Pattern MANIFEST = Pattern.compile("(?i)(?!\\.|kustomization\\.).*\\.(yaml|yml|json)");
-    private static final int MAX_DEPTH = 16;
-    private static final long MAX_FILE_BYTES = 64 << 20;
-    private static final List<String> WEBHOOKS =
-            List.of("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration");
-
-    private record Manifest(Path file, ObjectNode object) {
-        /** Webhook configurations come last, because their servers are not running yet. */
-        int order() {
-            return WEBHOOKS.contains(Tree.text(object, "kind")) ? Integer.MAX_VALUE : ManifestObjects.order(object);
-        }
-    }
+    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(10);
 
     private final ApiServer server;
     private final AdminApi api;
@@ -47,11 +29,7 @@ final class ManifestLoader {
     }
 
     /** @param namespace the namespace of objects that name none */
-    void apply(Path fileOrDirectory, String namespace) throws InterruptedException {
-        List<Manifest> manifests = files(fileOrDirectory).stream()
-                .flatMap(ManifestLoader::read)
-                .sorted(Comparator.comparingInt(Manifest::order))
-                .toList();
+    void apply(List<Manifest> manifests, String namespace) throws InterruptedException {
         for (Manifest manifest : manifests) {
             try {
                 apply(manifest.object(), namespace);
@@ -62,37 +40,31 @@ final class ManifestLoader {
         }
     }
 
-    private static List<Path> files(Path root) {
-        if (Files.isRegularFile(root)) {
-            return List.of(root);
-        }
-        try (Stream<Path> all = Files.walk(root, MAX_DEPTH, FileVisitOption.FOLLOW_LINKS)) {
-            List<Path> files = all.filter(file -> Files.isRegularFile(file)
-                            && MANIFEST.matcher(file.getFileName().toString()).matches())
-                    .sorted()
-                    .toList();
-            if (files.isEmpty()) {
-                throw new IllegalArgumentException(root + " contains no .yaml, .yml or .json files");
+    /** Applies the objects that no longer exist, and leaves the others as they are. */
+    void restore(List<Manifest> manifests, String namespace) throws InterruptedException {
+        for (Manifest manifest : manifests) {
+            Optional<ObjectPath> path =
+                    reader.typeOf(manifest.object()).map(type -> path(type, manifest.object(), namespace));
+            if (path.isEmpty() || isDeleted(path.get())) {
+                apply(List.of(manifest), namespace);
             }
-            return files;
-        } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException(root + " does not exist", e);
-        } catch (IOException | UncheckedIOException e) {
-            throw new IllegalArgumentException("failed to list %s: %s".formatted(root, e), e);
         }
     }
 
-    private static Stream<Manifest> read(Path file) {
-        try {
-            if (Files.size(file) > MAX_FILE_BYTES) {
-                throw new IOException("it is larger than %d MiB".formatted(MAX_FILE_BYTES >> 20));
-            }
-            return ManifestObjects.of(Files.readString(file)).stream().map(object -> new Manifest(file, object));
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("failed to read %s: it is not UTF-8 text".formatted(file), e);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("failed to read %s: %s".formatted(file, e.getMessage()), e);
-        }
+    /** Waits for a deletion that is in progress. */
+    private boolean isDeleted(ObjectPath path) throws InterruptedException {
+        reader.await(
+                path.type(),
+                DELETION_TIMEOUT,
+                () -> reader.find(path)
+                        .filter(object -> Tree.has(object, "metadata", "deletionTimestamp"))
+                        .isEmpty());
+        return reader.find(path).isEmpty();
+    }
+
+    private static ObjectPath path(ResourceType type, ObjectNode object, String defaultNamespace) {
+        String own = Tree.text(object, "metadata", "namespace");
+        return ClusterReader.path(type, own.isEmpty() ? defaultNamespace : own, Tree.text(object, "metadata", "name"));
     }
 
     private void apply(ObjectNode object, String defaultNamespace) throws InterruptedException {
@@ -100,9 +72,7 @@ final class ManifestLoader {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the cluster has no kind %s in %s; apply its CustomResourceDefinition first"
                                 .formatted(Tree.text(object, "kind"), Tree.text(object, "apiVersion"))));
-        String namespace = Tree.text(object, "metadata", "namespace");
-        ObjectPath path = ClusterReader.path(
-                type, namespace.isEmpty() ? defaultNamespace : namespace, Tree.text(object, "metadata", "name"));
+        ObjectPath path = path(type, object, defaultNamespace);
         awaitEffect(path, api.apply(path, object));
         if (type.kind().equals("CustomResourceDefinition")) {
             awaitServed(path);
@@ -135,7 +105,8 @@ final class ManifestLoader {
     /** Points the webhook configurations and the CustomResourceDefinition with this name at a loopback port, and keeps their paths. */
     void redirectWebhooks(String name, int port, String caBundle) throws InterruptedException {
         boolean isFound = false;
-        for (String kind : List.of(WEBHOOKS.get(0), WEBHOOKS.get(1), "CustomResourceDefinition")) {
+        for (String kind :
+                List.of(ManifestFiles.WEBHOOKS.get(0), ManifestFiles.WEBHOOKS.get(1), "CustomResourceDefinition")) {
             var path = new ObjectPath(reader.type(kind), "", name);
             ObjectNode object = reader.find(path).orElseGet(Tree::object);
             List<ObjectNode> configs = Stream.concat(

@@ -10,26 +10,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Changes running pods of one namespace at a test's request. Thread-safe. */
+/** Changes running pods at a test's request. Thread-safe. */
 final class PodCommands {
     private static final int MAX_ATTEMPTS = 20;
 
     private final TestCluster cluster;
-    private final String namespace;
+    private final Supplier<List<String>> namespaces;
 
-    PodCommands(TestCluster cluster, String namespace) {
+    PodCommands(TestCluster cluster, Supplier<List<String>> namespaces) {
         this.cluster = cluster;
-        this.namespace = namespace;
+        this.namespaces = namespaces;
     }
 
     /** Waits until the pod runs, and changes it. */
     List<String> change(String name, PodChange change, Duration timeout) throws InterruptedException {
         List<String> changed = change(pod -> Tree.text(pod, "metadata", "name").equals(name), change, timeout);
         if (changed.isEmpty()) {
-            throw new AssertionError(new ObjectWait(cluster.reader(), path(name)).failure("be running", timeout));
+            throw new AssertionError(
+                    ObjectWait.of(cluster.reader(), "pods", name, namespaces).failure("be running", timeout));
         }
         return changed;
     }
@@ -43,10 +45,13 @@ final class PodCommands {
                     "expected a running pod with the labels %s in namespace %s within %d ms\n\nPods: %s\n\n%s"
                             .formatted(
                                     selector,
-                                    namespace,
+                                    String.join(" or ", namespaces.get()),
                                     timeout.toMillis(),
                                     pods().stream().map(PodCommands::summary).toList(),
-                                    new ObjectWait(cluster.reader(), path("")).events()));
+                                    new ObjectWait(
+                                                    cluster.reader(),
+                                                    path(namespaces.get().getLast(), ""))
+                                            .events()));
         }
         return changed;
     }
@@ -65,23 +70,23 @@ final class PodCommands {
         cluster.reader().await(cluster.reader().type("pods"), timeout, () -> {
             pods().stream()
                     .filter(isSelected)
-                    .map(pod -> Tree.text(pod, "metadata", "name"))
-                    .filter(name -> changeIfRunning(name, change))
-                    .forEach(changed::add);
+                    .map(pod -> path(Tree.text(pod, "metadata", "namespace"), Tree.text(pod, "metadata", "name")))
+                    .filter(path -> changeIfRunning(path, change))
+                    .forEach(path -> changed.add(path.name()));
             return !changed.isEmpty();
         });
         return changed;
     }
 
-    private boolean changeIfRunning(String name, PodChange change) {
+    private boolean changeIfRunning(ObjectPath path, PodChange change) {
         for (int attempt = 1; ; attempt++) {
-            Optional<ObjectNode> pod = cluster.reader().find(path(name)).filter(SimulatedPod::isRunning);
+            Optional<ObjectNode> pod = cluster.reader().find(path).filter(SimulatedPod::isRunning);
             if (pod.isEmpty()) {
                 return false;
             }
             new SimulatedPod(pod.get(), cluster.clock().instant()).apply(change);
             try {
-                cluster.api().updateStatus(path(name), pod.get());
+                cluster.api().updateStatus(path, pod.get());
                 return true;
             } catch (AdminApi.Rejected e) {
                 if (!e.isStale() || attempt == MAX_ATTEMPTS) {
@@ -92,10 +97,12 @@ final class PodCommands {
     }
 
     private List<ObjectNode> pods() {
-        return cluster.reader().list(cluster.reader().type("pods"), namespace);
+        return namespaces.get().stream()
+                .flatMap(namespace -> cluster.reader().list(cluster.reader().type("pods"), namespace).stream())
+                .toList();
     }
 
-    private ObjectPath path(String name) {
+    private ObjectPath path(String namespace, String name) {
         return new ObjectPath(cluster.reader().type("pods"), namespace, name);
     }
 }

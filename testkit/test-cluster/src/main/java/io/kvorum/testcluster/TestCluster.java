@@ -169,8 +169,12 @@ final class TestCluster implements AutoCloseable {
         return new ManifestLoader(server, api, reader());
     }
 
-    void removeNamespace(String name) {
-        new NamespacePurge(registry, store).remove(name);
+    NamespacePurge purge() {
+        return new NamespacePurge(registry, store);
+    }
+
+    Revision revision() {
+        return store.readBarrier();
     }
 
     void advanceClock(Duration time) throws InterruptedException {

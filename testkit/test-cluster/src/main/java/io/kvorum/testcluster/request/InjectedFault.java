@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** A delay or an error response for a number of matching requests. Thread-safe. */
 public final class InjectedFault {
@@ -33,6 +32,10 @@ public final class InjectedFault {
         return scope;
     }
 
+    public RequestPattern pattern() {
+        return pattern;
+    }
+
     /** Returns the number of requests that the fault has affected. */
     public synchronized int count() {
         return count;
@@ -44,11 +47,8 @@ public final class InjectedFault {
     }
 
     /** Returns true, and counts the request, if the fault applies to it. */
-    synchronized boolean claim(RequestInfo request, @Nullable Scope sender) {
-        boolean applies = count < limit
-                && ended.getCount() > 0
-                && pattern.matches(request)
-                && scope.covers(request.namespace(), sender);
+    synchronized boolean claim(RequestInfo request) {
+        boolean applies = count < limit && ended.getCount() > 0 && pattern.matches(request);
         if (applies) {
             count++;
         }

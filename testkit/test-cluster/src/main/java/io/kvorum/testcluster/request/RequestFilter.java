@@ -30,12 +30,12 @@ public final class RequestFilter implements Endpoint {
     private static final String BEARER = "Bearer ";
     private static final Caller ADMINISTRATOR = new Caller("system:admin", "", List.of("system:masters"), Map.of());
     private static final List<String> CONNECTIONS = List.of("log", "exec", "attach", "portforward", "proxy");
+    private static final List<String> WRITES = List.of("create", "update", "patch", "delete", "deletecollection");
     private static final List<String> CONNECTABLE = List.of("pods", "nodes");
 
-    private record OpenWatch(
-            Thread thread, String namespace, @Nullable Scope sender) {}
+    private record OpenWatch(Thread thread, String namespace, String token) {}
 
-    private final Map<String, Scope> scopesByToken = new ConcurrentHashMap<>();
+    private final OpenScopes scopes = new OpenScopes();
     private final List<InjectedFault> faults = new CopyOnWriteArrayList<>();
     private final Set<OpenWatch> watches = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Endpoint api;
@@ -47,18 +47,17 @@ public final class RequestFilter implements Endpoint {
 
     /** Returns the authenticator of the tokens of open scopes. */
     public TokenAuthenticator tokens() {
-        return (token, _) -> scopesByToken.containsKey(token)
-                ? Optional.of(new TokenResult.Known(ADMINISTRATOR, List.of()))
-                : Optional.empty();
+        return (token, _) ->
+                scopes.accepts(token) ? Optional.of(new TokenResult.Known(ADMINISTRATOR, List.of())) : Optional.empty();
     }
 
-    public void open(Scope scope) {
-        scopesByToken.put(scope.token(), scope);
+    public OpenScopes scopes() {
+        return scopes;
     }
 
     /** Revokes the scope's token and ends its faults. */
     public void close(Scope scope) {
-        scopesByToken.remove(scope.token());
+        scopes.close(scope);
         List<InjectedFault> own =
                 faults.stream().filter(fault -> fault.scope().equals(scope)).toList();
         own.forEach(InjectedFault::end);
@@ -72,7 +71,7 @@ public final class RequestFilter implements Endpoint {
     /** Ends the open watches of the scope, as a restart of the API server does. */
     public void closeWatches(Scope scope) {
         watches.stream()
-                .filter(watch -> scope.covers(watch.namespace(), watch.sender()))
+                .filter(watch -> scopes.covers(scope, watch.namespace(), watch.token()))
                 .forEach(watch -> watch.thread().interrupt());
     }
 
@@ -98,18 +97,22 @@ public final class RequestFilter implements Endpoint {
     private void serve(Exchange exchange, RequestInfo request, Endpoint server)
             throws IOException, InterruptedException {
         rejectConnections(request);
-        Scope sender = exchange.requestHeaders()
+        String token = exchange.requestHeaders()
                 .first("Authorization")
                 .filter(value -> value.startsWith(BEARER))
-                .map(value -> scopesByToken.get(value.substring(BEARER.length())))
-                .orElse(null);
+                .map(value -> value.substring(BEARER.length()))
+                .orElse("");
+        if (WRITES.contains(request.verb())) {
+            scopes.recordWrite(request.namespace(), token);
+        }
         for (InjectedFault fault : faults) {
-            Optional<ApiStatus> failure = fault.claim(request, sender) ? fault.inject(request) : Optional.empty();
+            boolean applies = scopes.covers(fault.scope(), request.namespace(), token) && fault.claim(request);
+            Optional<ApiStatus> failure = applies ? fault.inject(request) : Optional.empty();
             if (failure.isPresent()) {
                 throw new ApiException(failure.get());
             }
         }
-        var watch = new OpenWatch(Thread.currentThread(), request.namespace(), sender);
+        var watch = new OpenWatch(Thread.currentThread(), request.namespace(), token);
         if (request.verb().equals("watch")) {
             watches.add(watch);
         }

@@ -37,4 +37,14 @@ public record RequestPattern(List<String> verbs, Optional<ResourceType> type, St
                                 && (subresource.equals("*") || subresource.equals(request.subresource())))
                         .orElse(true);
     }
+
+    /** Returns the call with which a test selects these requests. */
+    @Override
+    public String toString() {
+        return "requests(\"%s\", \"%s%s\")"
+                .formatted(
+                        String.join(",", verbs),
+                        type.map(known -> known.id().resource()).orElse("*"),
+                        subresource.isEmpty() ? "" : "/" + subresource);
+    }
 }

@@ -31,18 +31,6 @@ public record Scope(
         return equals(other) || (parent != null && parent.isWithin(other));
     }
 
-    /**
-     * Returns true if this scope's faults apply to a request: one for its namespace, one with its token, or one without a namespace from an
-     * enclosing scope, such as the watch of an operator that a test class started.
-     *
-     * @param sender null if the request has other credentials
-     */
-    boolean covers(String requestNamespace, @Nullable Scope sender) {
-        return isCluster()
-                || namespace.equals(requestNamespace)
-                || (sender != null && (sender.isWithin(this) || (requestNamespace.isEmpty() && isWithin(sender))));
-    }
-
     @Override
     public String toString() {
         return "Scope[" + namespace + "]";

@@ -1,4 +1,4 @@
-package io.kvorum.testkit;
+package io.kvorum.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;

@@ -1,5 +1,6 @@
-package io.kvorum.testkit;
+package io.kvorum.testkit.run;
 
+import io.kvorum.testkit.process.Session;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,16 +8,16 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The kubeconfig of a session. The file is written on first use, and only its owner can read it. Thread-safe. */
-final class KubeconfigFile {
+public final class KubeconfigFile {
     private final Session session;
     private @Nullable Path path;
     private boolean isDeleted;
 
-    KubeconfigFile(Session session) {
+    public KubeconfigFile(Session session) {
         this.session = session;
     }
 
-    String yaml() {
+    public String yaml() {
         return """
                 apiVersion: v1
                 kind: Config
@@ -39,7 +40,7 @@ final class KubeconfigFile {
                 """.formatted(session.url(), session.caBundle(), session.namespace(), session.token());
     }
 
-    synchronized Path path() {
+    public synchronized Path path() {
         if (isDeleted) {
             throw new IllegalStateException("this Kvorum is closed");
         }
@@ -55,7 +56,7 @@ final class KubeconfigFile {
         return path;
     }
 
-    synchronized void delete() {
+    public synchronized void delete() {
         isDeleted = true;
         if (path != null) {
             // Windows cannot delete a file that is open; deleteOnExit tries again.

@@ -1,4 +1,4 @@
-package io.kvorum.testkit;
+package io.kvorum.testkit.process;
 
 import java.io.File;
 import java.io.IOException;
@@ -48,7 +48,8 @@ record JdkFinder(Map<String, String> environment, Optional<String> configured, L
                         .map(vendor -> Path.of(programs, vendor)));
         return new JdkFinder(
                 System.getenv(),
-                Optional.ofNullable(System.getProperty(PROPERTY)),
+                Optional.ofNullable(System.getProperty(
+                        Runtime.version().feature() >= ClusterRuntime.JAVA_VERSION ? "java.home" : PROPERTY)),
                 Stream.of(ofUser, ofUnix, ofWindows).flatMap(each -> each).toList());
     }
 

@@ -1,15 +1,12 @@
-package io.kvorum.testkit;
+package io.kvorum.testkit.process;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.ObjectInputFilter;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemNotFoundException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,67 +16,40 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
-/** Runs clusters in a child process on a newer JDK, and communicates with it through its standard input and output. Thread-safe. */
-final class ChildProcessRuntime implements ClusterRuntime {
-    /** Tuned for a quick start. The JVM's own messages must stay out of standard output. */
-    private static final List<String> OPTIONS = List.of(
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-Xms128m",
-            "-XX:-UsePerfData",
-            "-XX:+ExitOnOutOfMemoryError",
-            "-XX:+DisplayVMOutputToStderr",
-            "-Xlog:disable",
-            "-Xlog:all=warning:stderr");
-    /** These variables are meant for the test's JVM, for example to attach a debugger. */
-    private static final List<String> OPTION_VARIABLES =
-            List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+/** Runs clusters in a child process, and communicates with it through its standard input and output. Thread-safe. */
+public final class ChildProcessRuntime implements ClusterRuntime {
     /** Each command has its own deadline in the child. This one applies if the child hangs. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofHours(1);
 
     private static final List<String> EXITED =
             List.of("state", "the child process of the test cluster has exited; its messages are on standard error");
 
+    private final RuntimeCache cache;
     private final Process process;
-    private final DataOutputStream requests;
+    private final ObjectOutputStream requests;
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, CompletableFuture<List<String>>> waiting = new ConcurrentHashMap<>();
     private volatile boolean isAlive = true;
 
-    ChildProcessRuntime(Path java) {
-        List<String> command = new ArrayList<>(List.of(java.toString()));
-        command.addAll(OPTIONS);
-        command.addAll(List.of(
-                "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
-                "-cp",
-                ownJar().toString(),
-                ChildProcessMain.class.getName()));
-        var builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeAll(OPTION_VARIABLES);
+    public static ChildProcessRuntime start() {
+        return new ChildProcessRuntime(RuntimeCache.open(
+                CacheDirectory.candidates(), JdkFinder.ofThisHost().find()));
+    }
+
+    ChildProcessRuntime(RuntimeCache cache) {
+        this.cache = cache;
         try {
-            process = builder.start();
+            process = cache.startCluster();
+            requests = new ObjectOutputStream(process.getOutputStream());
         } catch (IOException e) {
-            throw new UncheckedIOException("failed to start " + java, e);
+            throw new UncheckedIOException("failed to start the child process of the test cluster", e);
         }
-        requests = new DataOutputStream(process.getOutputStream());
         startDaemon("kvorum-responses", this::readResponses);
         startDaemon(
                 "kvorum-log",
                 () -> process.errorReader(StandardCharsets.UTF_8).lines().forEach(line -> System.err.println(line)));
-    }
-
-    private static Path ownJar() {
-        try {
-            return Path.of(ChildProcessMain.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException | FileSystemNotFoundException e) {
-            throw new IllegalStateException(
-                    "kvorum-testkit is not a file on the class path; run the tests on Java " + JAVA_VERSION, e);
-        }
     }
 
     private static void startDaemon(String name, Runnable work) {
@@ -89,20 +59,23 @@ final class ChildProcessRuntime implements ClusterRuntime {
     }
 
     private void readResponses() {
-        var in = new DataInputStream(process.getInputStream());
         try {
+            var in = new ObjectInputStream(process.getInputStream());
+            in.setObjectInputFilter(ObjectInputFilter.Config.createFilter("java.lang.String;!*"));
             while (true) {
-                Message response = Message.read(in);
-                Optional.ofNullable(waiting.get(response.id())).ifPresent(call -> call.complete(response.strings()));
+                List<String> response = List.of((String[]) in.readObject());
+                cache.clusterStarted();
+                Optional.ofNullable(waiting.get(Long.parseLong(response.get(0))))
+                        .ifPresent(call -> call.complete(response.subList(1, response.size())));
             }
-        } catch (IOException e) {
+        } catch (IOException | ClassNotFoundException e) {
             process.destroyForcibly();
             isAlive = false;
             waiting.values().forEach(call -> call.complete(EXITED));
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return isAlive;
     }
 
@@ -116,7 +89,12 @@ final class ChildProcessRuntime implements ClusterRuntime {
         var response = new CompletableFuture<List<String>>();
         waiting.put(id, response);
         try {
-            new Message(id, request).write(requests);
+            synchronized (requests) {
+                requests.reset();
+                requests.writeObject(Stream.concat(Stream.of(Long.toString(id)), request.stream())
+                        .toArray(String[]::new));
+                requests.flush();
+            }
             return isAlive ? response.get(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS) : EXITED;
         } catch (IOException e) {
             return EXITED;

@@ -1,9 +1,9 @@
-package io.kvorum.testkit;
+package io.kvorum.testkit.process;
 
 import java.util.List;
 
-/** Runs the commands of {@code io.kvorum.testcluster.Commands}, in this JVM or in another. Thread-safe. */
-interface ClusterRuntime {
+/** Runs the commands of {@code io.kvorum.testcluster.Commands}. Thread-safe. */
+public interface ClusterRuntime {
     /** The Java version that the clusters need. */
     int JAVA_VERSION = 25;
 
