@@ -737,6 +737,7 @@
                 <include>PackRuntime.java</include>
                 <!-- Projects outside the reactor. -->
                 <include>examples/*/src/**/*.java</include>
+                <include>tests/testkit/*.java</include>
                 <include>tests/testkit/*/src/**/*.java</include>
               </includes>
               <!-- removes unused imports too -->

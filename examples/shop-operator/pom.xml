@@ -52,6 +52,13 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
+        <!-- Keeps the official client and kubectl away from your own cluster. kvorum-testkit writes this kubeconfig. -->
+        <configuration>
+          <environmentVariables>
+            <KUBECONFIG>${project.build.directory}/kvorum-testkit-${surefire.forkNumber}.kubeconfig</KUBECONFIG>
+          </environmentVariables>
+          <excludedEnvironmentVariables>KUBERNETES_MASTER,KUBERNETES_SERVICE_HOST,KUBERNETES_SERVICE_PORT</excludedEnvironmentVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
