@@ -67,7 +67,7 @@ record FieldExpectation(JsonPointer pointer, String value, boolean matchesOmitte
         }
         if (end == 0 || end < path.length()) {
             throw new IllegalArgumentException(
-                    "\"%s\" is not a field path such as spec.containers[0].image or metadata.labels['example.com/app']; for a filter, use until()"
+                    "\"%s\" is not a field path such as spec.containers[0].image or metadata.labels['app.name']; for a filter, use until()"
                             .formatted(path));
         }
         return JsonPointer.compile(pointer.toString());
@@ -82,8 +82,8 @@ record FieldExpectation(JsonPointer pointer, String value, boolean matchesOmitte
             case FieldType.ListOf _ ->
                 throw new IllegalArgumentException(rejection + "a list needs an index before " + name);
             case FieldType.Scalar _ ->
-                throw new IllegalArgumentException(rejection + "a scalar has no field " + name
-                        + "; write a key with a dot as ['example.com/app']");
+                throw new IllegalArgumentException(
+                        rejection + "a scalar has no field " + name + "; write a key with a dot as ['app.name']");
             case FieldType.Reference reference ->
                 catalogue
                         .schema(reference.schema())
