@@ -94,8 +94,8 @@ public sealed interface SqliteInspection {
         try (Connection connection = connect(file, hasFrames);
                 Statement statement = connection.createStatement()) {
             Optional<String> damage = scans ? damage(statement) : Optional.empty();
-            if (damage.isPresent()) {
-                readAllRows(statement);
+            if (damage.isPresent() && !canReadAllRows(statement)) {
+                return new Lost(subject + " is damaged: " + damage.get());
             }
             if (!holdsCluster(statement)) {
                 return new Lost(
@@ -106,7 +106,9 @@ public sealed interface SqliteInspection {
         } catch (SQLException e) {
             boolean hasWrongSchema =
                     e instanceof SQLiteException failed && failed.getResultCode() == SQLiteErrorCode.SQLITE_ERROR;
-            return hasWrongSchema || dialect.failure(e) == Dialect.Failure.DAMAGED
+            boolean isTruncated = e instanceof SQLiteException failed
+                    && failed.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ;
+            return hasWrongSchema || isTruncated || dialect.failure(e) == Dialect.Failure.DAMAGED
                     ? new Lost("%s is damaged or is not a SQLite database: %s".formatted(subject, e.getMessage()))
                     : new Unknown(String.valueOf(e.getMessage()));
         } finally {
@@ -149,9 +151,13 @@ public sealed interface SqliteInspection {
         }
     }
 
-    /** Throws if a row cannot be read. Uses MAX, because LENGTH and COUNT can skip the overflow pages of a value. */
-    private static void readAllRows(Statement statement) throws SQLException {
-        hasRow(statement, "SELECT MAX(name), MAX(value) FROM kine NOT INDEXED");
+    /** Uses MAX, because LENGTH and COUNT can skip the overflow pages of a value. */
+    private static boolean canReadAllRows(Statement statement) {
+        try {
+            return hasRow(statement, "SELECT MAX(name), MAX(value) FROM kine NOT INDEXED");
+        } catch (SQLException _) {
+            return false;
+        }
     }
 
     private static boolean holdsCluster(Statement statement) throws SQLException {
