@@ -100,7 +100,9 @@ class IsolationTest {
                 "class StaticExtension WantsUsersCluster",
                 "unchecked ForeignField",
                 "run ForeignField ForeignExtension ForeignBean OfficialDefault StaticPerTest UnmatchedFault",
-                "none PerTest");
+                "none PerTest",
+                "run Plain Parallel StaticExtension",
+                "run Enclosing Skipped StaticExtension MissingManifests");
 
         assertThat(output.lines().filter(line -> line.startsWith("passed ")))
                 .as(output)
@@ -113,7 +115,9 @@ class IsolationTest {
                         "passed 2, failed 0",
                         "passed 1, failed 0",
                         "passed 1, failed 5",
-                        "passed 0, failed 1");
+                        "passed 0, failed 1",
+                        "passed 5, failed 0",
+                        "passed 3, failed 1");
         assertThat(output)
                 .as("passing tests log nothing")
                 .startsWith("passed 10")
@@ -126,6 +130,7 @@ class IsolationTest {
                         "the fault requests(\"create\", \"secrets\") of " + UserClasses.UnmatchedFault.class.getName()
                                 + ".test never matched",
                         "kvorum.isolation must be run, class or unchecked",
+                        "classpath:missing is not on the class path",
                         "after the run: kvorum-testkit rejected this request");
     }
 

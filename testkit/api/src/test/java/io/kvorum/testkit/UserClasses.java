@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -277,4 +279,29 @@ final class UserClasses {
             assertThat(kvorum.requests("create", "secrets").conflict().count()).isZero();
         }
     }
+
+    @KvorumTest
+    static class Parallel {
+        @RepeatedTest(3)
+        void test(Kvorum kvorum) {
+            assertReaches(defaultClient(), kvorum, kvorum.namespace());
+        }
+    }
+
+    static class Enclosing extends Plain {
+        @Nested
+        @KvorumTest(cluster = KvorumTest.Cluster.PER_CLASS)
+        class Inner {
+            @Test
+            void test(Kvorum kvorum) {
+                assertReaches(defaultClient(), kvorum, "same-name");
+            }
+        }
+    }
+
+    @Disabled("its cluster is prepared, and must not stay the default")
+    static class Skipped extends StaticOnOwnCluster {}
+
+    @KvorumTest(manifests = "classpath:missing")
+    static class MissingManifests extends Plain {}
 }

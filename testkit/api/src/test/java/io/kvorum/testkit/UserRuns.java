@@ -34,6 +34,10 @@ final class UserRuns {
         var request = LauncherDiscoveryRequestBuilder.request()
                 .configurationParameter("kvorum.isolation", words.get(0))
                 .filters(TagFilter.excludeTags("filtered"));
+        if (words.contains("Parallel")) {
+            request.configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
+                    .configurationParameter("junit.jupiter.execution.parallel.mode.default", "concurrent");
+        }
         var tests = new CopyingLoader(false);
         for (String name : words.subList(1, words.size())) {
             ClassLoader loader = name.startsWith("copy:") ? new CopyingLoader(true) : tests;

@@ -83,7 +83,8 @@ public final class RuntimeCache {
         if (!hasChecksum(jar, checksum)) {
             Files.move(Files.setLastModifiedTime(extract(entry), JAR_TIME), jar, StandardCopyOption.ATOMIC_MOVE);
         }
-        return Files.setLastModifiedTime(jar, JAR_TIME); // a CI system may have restored the directory without times
+        // A CI system may have restored the directory without times.
+        return Files.getLastModifiedTime(jar).equals(JAR_TIME) ? jar : Files.setLastModifiedTime(jar, JAR_TIME);
     }
 
     private static Path extract(Path directory) throws IOException {

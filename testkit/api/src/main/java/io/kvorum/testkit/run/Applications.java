@@ -14,7 +14,11 @@ public final class Applications {
     private Applications() {}
 
     public static boolean isApplicationTest(Class<?> testClass) {
-        return hasExtension(testClass, "org.springframework.") || hasExtension(testClass, "io.quarkus.");
+        return hasExtension(testClass, "org.springframework.") || isQuarkusTest(testClass);
+    }
+
+    static boolean isQuarkusTest(Class<?> testClass) {
+        return hasExtension(testClass, "io.quarkus.");
     }
 
     /** Returns the object whose test methods run. Quarkus runs them on a bean instead of JUnit's instance. */

@@ -34,6 +34,13 @@ public final class ClientGuard {
                     "KUBERNETES_MASTER or -Dkubernetes.master is set, so default clients would not use the test cluster. Unset it, for example with Surefire's excludedEnvironmentVariables."
                             + OPT_OUT);
         }
+        if (Applications.isQuarkusTest(testClass)) {
+            Environment.quarkusServerSetting(testClass.getClassLoader()).ifPresent(name -> {
+                throw new ExtensionConfigurationException(name
+                        + " is set, so the application would not use the test cluster. Limit it to other profiles, for example with the prefix %prod."
+                        + OPT_OUT);
+            });
+        }
         if (testClass.getClassLoader().getResource(CONFIG.replace('.', '/') + ".class") != null) {
             Environment.officialClientSource()
                     .ifPresent(source -> rejectCalls(

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Stream;
 
 /** The variables and files from which clients take their default cluster. A JVM cannot change its own variables. Stateless. */
@@ -22,7 +23,7 @@ final class Environment {
     static Optional<String> setting(String property) {
         return Optional.ofNullable(System.getProperty(property))
                 .filter(value -> !value.isEmpty())
-                .or(() -> variable(property.toUpperCase(Locale.ROOT).replace('.', '_')));
+                .or(() -> variable(property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")));
     }
 
     static Optional<String> variable(String name) {
@@ -80,5 +81,24 @@ final class Environment {
 
     static Optional<String> inClusterSource() {
         return variable("KUBERNETES_SERVICE_HOST").map(host -> "KUBERNETES_SERVICE_HOST");
+    }
+
+    /** Returns the setting that gives the client of a Quarkus application a server in tests. It does not read YAML files. */
+    static Optional<String> quarkusServerSetting(ClassLoader loader) {
+        var files = new Properties();
+        loader.resources("application.properties").forEach(file -> {
+            try (InputStream in = file.openStream()) {
+                var loaded = new Properties();
+                loaded.load(in);
+                loaded.forEach(files::putIfAbsent);
+            } catch (IOException e) {
+                throw new UncheckedIOException("failed to read " + file, e);
+            }
+        });
+        return Stream.of("quarkus.kubernetes-client.api-server-url", "quarkus.kubernetes-client.master-url")
+                .filter(name -> setting(name).isPresent()
+                        || !files.getProperty("%test." + name, files.getProperty(name, ""))
+                                .isBlank())
+                .findFirst();
     }
 }
