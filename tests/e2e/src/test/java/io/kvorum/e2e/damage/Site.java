@@ -101,7 +101,7 @@ final class Site {
         assertThat(acknowledged).isNotEmpty();
         disks.keySet().forEach(lab::powerOff);
         disks.values().forEach(disk -> disk.copy(PRISTINE).replaceWith(disk));
-        if (setup == Setup.SQLITE) {
+        if (Files.exists(files().path(LAST_COMMIT))) {
             Files.createLink(originalLastCommit(), files().path(LAST_COMMIT));
         }
     }
