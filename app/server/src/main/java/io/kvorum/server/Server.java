@@ -445,6 +445,7 @@ public final class Server implements AutoCloseable {
                 endpoint);
         server.start();
         listener = server;
+        serverStore().onMemberStop(server::rejectNew);
         parts.started("HTTPS listener", () -> server.stop(DRAIN));
         return server;
     }

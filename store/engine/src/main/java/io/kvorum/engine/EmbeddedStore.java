@@ -249,6 +249,11 @@ public final class EmbeddedStore implements Store {
         return proposer.failures();
     }
 
+    /** See {@link Health#onStop}. */
+    public void onStop(Runnable action) {
+        health.onStop(action);
+    }
+
     /** Returns true if a file of this member was found to be corrupt. */
     public boolean isDamaged() {
         return damage().isPresent();

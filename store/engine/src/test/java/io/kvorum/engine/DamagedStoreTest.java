@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,8 +37,11 @@ class DamagedStoreTest {
             script.put("whole", "another");
             script.store().maintenance().hashEverything(); // flushes everything
             flip(VALUE);
+            var stops = new AtomicInteger();
+            script.store().onStop(stops::incrementAndGet);
 
             assertThatThrownBy(() -> script.get("damaged")).isInstanceOf(StoreException.Stopped.class);
+            assertThat(stops).hasValue(1);
             assertThat(script.store().isDamaged()).isTrue();
             assertThat(script.store().trouble().orElseThrow())
                     .contains("checksum")

@@ -195,6 +195,11 @@ public final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
+    public void onMemberStop(Runnable action) {
+        store().onStop(action);
+    }
+
+    @Override
     public Optional<MemberDamaged> damage() {
         return store == null ? Optional.empty() : store.damage();
     }

@@ -43,6 +43,9 @@ public interface ServerStore {
         return false;
     }
 
+    /** Runs a short action as soon as this server's etcd member stops. Only {@link #rejectStopped} detects the end of other datastores. */
+    default void onMemberStop(Runnable action) {}
+
     /** Returns the damage that has stopped this server's etcd member, if any. */
     default Optional<MemberDamaged> damage() {
         return Optional.empty();

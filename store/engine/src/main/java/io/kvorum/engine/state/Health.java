@@ -3,6 +3,7 @@ package io.kvorum.engine.state;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Health {
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private final CompletableFuture<String> stopListeners = new CompletableFuture<>();
     private volatile @Nullable String stopReason;
     private volatile @Nullable String hamperedBy;
 
@@ -34,11 +36,19 @@ public final class Health {
     }
 
     /** Keeps the first reason. */
-    public synchronized void stop(String reason) {
-        if (stopReason == null) {
-            stopReason = reason;
-            stopped.countDown();
+    public void stop(String reason) {
+        synchronized (this) {
+            if (stopReason == null) {
+                stopReason = reason;
+                stopped.countDown();
+            }
         }
+        stopListeners.complete(reason);
+    }
+
+    /** Runs a short action once: on the thread that stops the store, or now if it has stopped. */
+    public void onStop(Runnable action) {
+        var _ = stopListeners.thenRun(action);
     }
 
     public boolean isStopped() {
