@@ -14,6 +14,7 @@ import io.kvorum.model.GoDuration;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.TlsRules;
 import io.kvorum.model.argument.ArgumentValues;
+import io.kvorum.model.argument.CipherSuiteNames;
 import io.kvorum.model.argument.ComponentArgument;
 import io.kvorum.model.argument.ValueCheck;
 import io.kvorum.pki.token.TokenOverrides;
@@ -62,7 +63,7 @@ public record ApiSettings(
             .oneOf("VersionTLS12", "VersionTLS13", "VersionTLS11", "VersionTLS10");
     private static final ComponentArgument CIPHER_SUITES = ComponentArgument.of(
                     "tls-cipher-suites", "list", "Allowed TLS cipher suites")
-            .checkedBy(arguments -> tls(arguments.values()));
+            .withCheck(CipherSuiteNames.CHECK);
 
     /** The supported keys, in the order of the reference. */
     public static final List<ComponentArgument> ALL = List.of(

@@ -6,7 +6,9 @@ import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
 import io.kvorum.membership.MemberIdentity;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.UrlHost;
+import io.kvorum.model.task.StartupProblem;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import java.net.InetSocketAddress;
@@ -49,6 +51,16 @@ public final class EtcdApiStartup {
                 settings.etcd().metricsAddresses().orElse(healthAddresses(address, exposesMetrics)),
                 member.clusterId(),
                 new EtcdServerConfig.Names(member.name(), List.of(peerUrl(address)), List.of(clientUrl(address))));
+    }
+
+    /** Reports the URLs of {@code --etcd-arg} that {@link #config} had to leave out, until the stack is closed. */
+    public static void reportUnserved(ControlPlaneSettings settings, EtcdServerConfig config, ShutdownStack parts) {
+        for (String url : settings.etcd().unservedUrls(config.listen(), config.healthListen())) {
+            parts.started(
+                    "listener report",
+                    StartupProblem.report(
+                            "etcd-listener", url, "the port was in use, or this host did not have the address"));
+        }
     }
 
     public static EtcdServer start(EtcdServerConfig config, EmbeddedStore store) {

@@ -8,6 +8,7 @@ import io.kvorum.model.GoDuration;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.TlsRules;
 import io.kvorum.model.argument.ArgumentValues;
+import io.kvorum.model.argument.CipherSuiteNames;
 import io.kvorum.model.argument.ComponentArgument;
 import io.kvorum.model.argument.ValueCheck;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 
 /** Parses {@code --etcd-arg}. Immutable. */
@@ -42,8 +44,9 @@ public final class EtcdArguments {
             .withDefault(0);
     private static final ComponentArgument TLS_VERSION =
             ComponentArgument.of("tls-min-version", "string", "Minimum TLS version");
-    private static final ComponentArgument CIPHER_SUITES =
-            ComponentArgument.of("cipher-suites", "list", "Allowed TLS cipher suites");
+    private static final ComponentArgument CIPHER_SUITES = ComponentArgument.of(
+                    "cipher-suites", "list", "Allowed TLS cipher suites")
+            .withCheck(CipherSuiteNames.CHECK);
 
     private static final ComponentArgument CLIENT_URLS = ComponentArgument.of(
                     "listen-client-urls", "list", "Addresses of the etcd API, as https://IP:PORT")
@@ -128,6 +131,13 @@ public final class EtcdArguments {
         return values.isSet(METRICS_URLS)
                 ? Optional.of(EtcdListenUrls.available(values.exactText(METRICS_URLS), "http"))
                 : Optional.empty();
+    }
+
+    List<String> unservedUrls(List<InetSocketAddress> clients, List<InetSocketAddress> metrics) {
+        return Stream.concat(
+                        EtcdListenUrls.unserved(values.find(CLIENT_URLS).orElse(""), "https", clients).stream(),
+                        EtcdListenUrls.unserved(values.find(METRICS_URLS).orElse(""), "http", metrics).stream())
+                .toList();
     }
 
     X509TrustManager clientTrust(X509TrustManager authorities) {

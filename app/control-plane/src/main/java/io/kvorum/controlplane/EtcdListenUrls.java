@@ -41,6 +41,13 @@ final class EtcdListenUrls {
         return chosen;
     }
 
+    /** Returns the URLs that none of the addresses serves. */
+    static List<String> unserved(String urls, String scheme, List<InetSocketAddress> bound) {
+        return ArgumentValues.items(urls).stream()
+                .filter(url -> bound.stream().noneMatch(address -> covers(address, parse(url, scheme))))
+                .toList();
+    }
+
     private static boolean covers(InetSocketAddress one, InetSocketAddress other) {
         return one.equals(other) || (one.getAddress().isAnyLocalAddress() && one.getPort() == other.getPort());
     }

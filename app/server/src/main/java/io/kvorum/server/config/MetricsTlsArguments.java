@@ -2,8 +2,8 @@ package io.kvorum.server.config;
 
 import io.kvorum.model.TlsRules;
 import io.kvorum.model.argument.ArgumentValues;
+import io.kvorum.model.argument.CipherSuiteNames;
 import io.kvorum.model.argument.ComponentArgument;
-import io.kvorum.model.argument.ValueCheck;
 import java.util.List;
 
 /** The TLS arguments of the controller manager's and the scheduler's listeners. Stateless. */
@@ -16,7 +16,7 @@ public final class MetricsTlsArguments {
     static final ComponentArgument CIPHER_SUITES = ComponentArgument.of(
                     "tls-cipher-suites", "list", "Allowed TLS cipher suites of the metrics and health endpoints")
             .withComputedDefault("the API server's")
-            .withCheck(ValueCheck.ofEachItem(suite -> TlsRules.of(false, suite)));
+            .withCheck(CipherSuiteNames.CHECK);
 
     private MetricsTlsArguments() {}
 

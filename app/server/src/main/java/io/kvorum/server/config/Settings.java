@@ -7,6 +7,7 @@ import io.kvorum.server.config.Option.Kind;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
 import io.kvorum.status.UnsupportedSettings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -181,6 +182,13 @@ public final class Settings {
     private void reviewNodeFiles(Path dataDir) {
         review.addKubeletFiles(
                 arguments(NodeOptions.KUBELET_ARG), NodePaths.under(dataDir).kubeletConfigs());
+        Option<Path> providers = NodeOptions.IMAGE_CREDENTIAL_PROVIDER_CONFIG;
+        if (!isSet(providers) && Files.exists(providers.defaultValue())) {
+            var _ = review.acceptedValues(
+                    providers,
+                    providers.check().orElseThrow(),
+                    List.of(providers.defaultValue().toString()));
+        }
         RuntimeReview.unapplied(
                         dataDir,
                         get(NodeOptions.SNAPSHOTTER),

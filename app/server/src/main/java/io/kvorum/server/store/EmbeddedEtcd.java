@@ -9,6 +9,7 @@ import io.kvorum.datastore.PortProbe;
 import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.EtcdMembership;
@@ -130,16 +131,14 @@ public final class EmbeddedEtcd implements ServerStore {
         KnownServersFile.saveIfPossible(
                 config.serverDirectory(), store(), member, config.listener().port());
         store().spaceMaintenance().start(config.isAutoDefragEnabled());
-        parts.started(
-                "etcd API",
-                EtcdApiStartup.start(
-                        EtcdApiStartup.config(
-                                config.controlPlane(),
-                                config.listener().exposesStoreMetrics(),
-                                files.certificates(),
-                                files.names(),
-                                member),
-                        store()));
+        EtcdServerConfig served = EtcdApiStartup.config(
+                config.controlPlane(),
+                config.listener().exposesStoreMetrics(),
+                files.certificates(),
+                files.names(),
+                member);
+        EtcdApiStartup.reportUnserved(config.controlPlane(), served, parts);
+        parts.started("etcd API", EtcdApiStartup.start(served, store()));
         return new EtcdMembership(
                 config.serverDirectory(), store(), member, config.listener().port());
     }

@@ -219,6 +219,7 @@ public final class ExternalDatastore implements ServerStore {
                 files.certificates(),
                 files.names(),
                 files.member());
+        EtcdApiStartup.reportUnserved(config.controlPlane(), served, parts);
         var source = new EtcdShim.Source(
                 store(), files.member().id(), this::sizeBytes, this::content, quota((SqlStore) store()));
         var shim = new EtcdShim(served, source, this::changeOver);

@@ -50,6 +50,21 @@ final class UnsupportedSettingsTest {
         assertThat(start(RESTRICTION)).containsExactly(NAME);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "kube-apiserver-arg=tls-cipher-suites",
+                "kubelet-arg=tls-cipher-suites",
+                "kube-scheduler-arg=tls-cipher-suites",
+                "etcd-arg=cipher-suites"
+            })
+    void misspelledCipherSuiteIsReported(String argument) throws IOException {
+        write("server/token", "");
+        String misspelled = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA348";
+        assertThat(start("--" + argument + "=TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305," + misspelled))
+                .containsExactly(argument.replace('=', ':') + ":" + misspelled);
+    }
+
     @Test
     void restoreOnANewHostStarts() {
         assertThat(start(RESTRICTION, "--cluster-reset", "--cluster-reset-restore-path=a"))

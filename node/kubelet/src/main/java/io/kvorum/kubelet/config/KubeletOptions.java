@@ -3,7 +3,7 @@ package io.kvorum.kubelet.config;
 import io.kvorum.kubelet.image.ImageGcPolicy;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.CpuSet;
-import io.kvorum.model.TlsRules;
+import io.kvorum.model.argument.CipherSuiteNames;
 import io.kvorum.model.argument.ValueCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ public final class KubeletOptions {
             .help("Minimum TLS version of the kubelet API: VersionTLS12 or VersionTLS13");
     public static final KubeletOption<List<String>> TLS_CIPHER_SUITES = flag("tls-cipher-suites", KubeletType.LIST)
             .field("tlsCipherSuites")
-            .check(ValueCheck.ofEachItem(suite -> TlsRules.of(false, suite)))
+            .check(CipherSuiteNames.CHECK)
             .help("Allowed TLS 1.2 cipher suites of the kubelet API");
     public static final KubeletOption<String> TLS_CERT_FILE = flag("tls-cert-file", KubeletType.PATH)
             .field("tlsCertFile")

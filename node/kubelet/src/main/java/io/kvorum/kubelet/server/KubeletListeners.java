@@ -10,18 +10,16 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.KubeletOptions;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.TlsRules;
+import io.kvorum.model.task.StartupProblem;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The listeners of the kubelet API and the health endpoint. Each listens on its configured address, and always on the address that
  * Kvorum's own components connect to. One owner opens and closes them.
  */
 public final class KubeletListeners implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(KubeletListeners.class);
 
     private final KubeletConfig.Listener listener;
     private final KubeletConfig.Limits settings;
@@ -61,7 +59,7 @@ public final class KubeletListeners implements AutoCloseable {
                         .start());
     }
 
-    /** Only logs a failure, because no component depends on this port. */
+    /** Only reports a failure, because no component depends on this port. */
     public void openReadOnly(Endpoint endpoint) {
         var address = new InetSocketAddress(
                 addressSetting().orElse(listener.bindAddress()), settings.get(KubeletOptions.READ_ONLY_PORT));
@@ -72,9 +70,7 @@ public final class KubeletListeners implements AutoCloseable {
             servers.started("read-only API", new PlainHttpServer(HttpConfig.listeningOn(address), endpoint))
                     .start();
         } catch (BindFailed failure) {
-            LOG.atError()
-                    .addKeyValue("reason", failure.getMessage())
-                    .log("the kubelet failed to open its read-only port");
+            report(address, failure);
         }
     }
 
@@ -82,21 +78,24 @@ public final class KubeletListeners implements AutoCloseable {
         return settings.find(KubeletOptions.ADDRESS).filter(text -> !text.isEmpty());
     }
 
-    private static void open(
-            InetSocketAddress configured, InetSocketAddress required, Consumer<InetSocketAddress> listen) {
+    private void open(InetSocketAddress configured, InetSocketAddress required, Consumer<InetSocketAddress> listen) {
         try {
             listen.accept(configured);
         } catch (BindFailed failure) {
             listen.accept(required);
-            LOG.atError()
-                    .addKeyValue("address", required)
-                    .addKeyValue("reason", failure.getMessage())
-                    .log("the kubelet failed to listen on its configured address, and listens only on this one");
+            report(configured, failure);
             return;
         }
         if (!covers(configured, required)) {
             listen.accept(required);
         }
+    }
+
+    private void report(InetSocketAddress address, BindFailed failure) {
+        servers.started(
+                "listener report",
+                StartupProblem.report(
+                        "kubelet-listener", String.valueOf(address.getPort()), String.valueOf(failure.getMessage())));
     }
 
     private static boolean covers(InetSocketAddress bound, InetSocketAddress other) {

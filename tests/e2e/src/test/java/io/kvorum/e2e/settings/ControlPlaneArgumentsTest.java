@@ -41,10 +41,12 @@ class ControlPlaneArgumentsTest {
                 disable: [traefik]
                 disable-cloud-controller: true
                 etcd-arg:
-                - listen-client-urls=https://127.0.0.1:2379
+                - listen-client-urls=https://127.0.0.1:2379,https://192.0.2.1:2379
                 - listen-metrics-urls=http://0.0.0.0:2382
                 - client-crl-file=/etc/rancher/k3s/clients.crl
                 kube-controller-manager-arg: [terminated-pod-gc-threshold=1, controllers+=-deployment]
+                kubelet-arg: [healthz-bind-address=192.0.2.1]
+                kube-apiserver-arg: [event-ttl=5s]
                 kube-scheduler-arg: [config=/etc/rancher/k3s/scheduler.yaml]
                 """.formatted(bound()));
         Files.writeString(lab.path("h1", "/etc/rancher/k3s/scheduler.yaml"), """
@@ -53,6 +55,7 @@ class ControlPlaneArgumentsTest {
                 profiles: [{schedulerName: default-scheduler}, {schedulerName: batch}]
                 """);
         sh("""
+                mkdir -p /var/lib/rancher/credentialprovider && : >/var/lib/rancher/credentialprovider/config.yaml
                 cd /etc/rancher/k3s && : >index
                 printf '[ca]\\ndefault_ca=ca\\ndatabase=index\\ndefault_md=sha256\\ndefault_crl_days=1\\n' >ca.conf
                 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=other -keyout ca.key -out ca.crt
@@ -70,6 +73,24 @@ class ControlPlaneArgumentsTest {
         assertThat(k3s("token create")).startsWith("K10");
         assertThat(k3s("status || true")).contains("h1", "etcd");
         assertThat(isOpen(lab.address("h1"), 6443)).isFalse();
+    }
+
+    @Test
+    void statusNamesWhatCouldNotBeApplied() {
+        for (String name : List.of("etcd-listener", "kubelet-listener", "image-credential-provider-config")) {
+            await(name, () -> k3s("status || true").contains(name));
+        }
+    }
+
+    @Test
+    void eventsExpireAfterTheirTtl() {
+        kubectl("""
+                create -f - <<END
+                {apiVersion: v1, kind: Event, metadata: {name: brief}, involvedObject: {kind: Pod, namespace: default, name: a}}
+                END
+                """);
+
+        await("the expiry", () -> kubectl("get event brief --ignore-not-found").isEmpty());
     }
 
     @Test
