@@ -22,6 +22,7 @@
     <module>base/apimachinery</module>
     <module>base/pki</module>
     <module>base/http</module>
+    <module>base/restic</module>
     <module>base/tunnel</module>
     <module>base/spdy</module>
     <module>base/etcd-api</module>
@@ -49,6 +50,7 @@
     <module>node/cri</module>
     <module>node/network</module>
     <module>node/kubelet</module>
+    <module>node/volume-backup</module>
     <module>node/server-connection</module>
     <module>addons/local-path</module>
     <module>addons/servicelb</module>
@@ -63,6 +65,7 @@
     <module>cluster/manifests</module>
     <module>cluster/status</module>
     <module>cluster/notifications</module>
+    <module>cluster/backups</module>
     <module>app/control-plane</module>
     <module>app/server</module>
     <module>app/etcdctl</module>
@@ -598,6 +601,21 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>status</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>restic</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>volume-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>backups</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -109,6 +109,14 @@
     </dependency>
     <dependency>
       <groupId>io.kvorum</groupId>
+      <artifactId>backups</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>volume-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
       <artifactId>local-path</artifactId>
     </dependency>
     <dependency>

@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.backup.BackupCommand;
 import io.kvorum.cli.doctor.DoctorCommand;
 import io.kvorum.cli.options.ConfiguredDefaults;
 import io.kvorum.cli.snapshot.SnapshotArguments;
@@ -96,6 +97,7 @@ public final class Main implements Runnable {
         commands.put("certificate", CertificateCommand.class);
         commands.put("secrets-encrypt", SecretsEncryptCommand.class);
         commands.put("etcd-snapshot", SnapshotCommand.class);
+        commands.put("backup", BackupCommand.class);
         commands.put("check-config", CheckConfigCommand.class);
         commands.put("completion", CompletionCommand.class);
         commands.put("help", HelpCommand.class);

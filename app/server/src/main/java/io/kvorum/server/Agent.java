@@ -140,6 +140,9 @@ public final class Agent implements AutoCloseable {
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
+        parts.started(
+                "volume backups",
+                BackupStartup.onNode(agent, credentials.serverAuthorities(), credentials.kubelet(), null));
         if (settings.sharesImages()) {
             new RegistryMirrorStartup(
                             setup(credentials, settings).listener(),

@@ -225,6 +225,7 @@ public final class Server implements AutoCloseable {
             node.registerNodePassword(files.certificates(), serving);
         }
         serving.snapshots().start();
+        serving.backups().all().forEach(component -> started(component).start());
         startAddons(files.certificates(), serving);
         serveMetrics(files.certificates(), serving.api());
         directories.allowReset();
@@ -270,6 +271,8 @@ public final class Server implements AutoCloseable {
                 token,
                 new NodeWarnings(events, config.node().name())
                         .certificateListener(() -> writeKubeconfig(certificates), clock)));
+        BackupStartup.Components backups = new BackupStartup(config, certificates, serverStore(), clock)
+                .create(api, membership, snapshots, token::password, plane.metrics());
         List<ServerComponent> health = HealthComponents.create(
                 new ServerContext(
                         config,
@@ -279,6 +282,7 @@ public final class Server implements AutoCloseable {
                         api,
                         events,
                         snapshots,
+                        backups.backups(),
                         plane.metrics(),
                         taskRegistry,
                         clock),
@@ -289,6 +293,7 @@ public final class Server implements AutoCloseable {
         List<ServerComponent> routed =
                 new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations));
         routed.addAll(health);
+        routed.addAll(backups.all());
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, tunnels, routed);
         HttpsServer https = listen(
@@ -302,7 +307,7 @@ public final class Server implements AutoCloseable {
         certificateManager.start();
         membership.start();
         health.forEach(ServerComponent::start);
-        return new Serving(api, events, membership, snapshots, certificateManager, revocations);
+        return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups);
     }
 
     private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {

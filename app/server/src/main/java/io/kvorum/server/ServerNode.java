@@ -73,6 +73,13 @@ final class ServerNode {
                 "kubelet", KubeletStartup.start(config, certificates, clients, runtime, taskRegistry, clock));
         api.showLocalPods(new LocalPodStatuses(kubelet::actualStatus, kubelet::waitingPods));
         parts.started("node shutdown", new NodeShutdown(kubelet));
+        parts.started(
+                "volume backups",
+                BackupStartup.onNode(
+                        kubelet,
+                        certificates.serverAuthorities(),
+                        certificates.live(certificates.kubelet(name, directory)),
+                        serving.backups().backups()));
         if (config.cluster().sharesImages()) {
             new RegistryMirrorStartup(
                             KubeletStartup.listener(config, certificates),

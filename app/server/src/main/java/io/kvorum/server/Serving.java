@@ -14,4 +14,5 @@ record Serving(
         ClusterMembership membership,
         ServerComponent snapshots,
         ServingNames names,
-        NodeRevocations revocations) {}
+        NodeRevocations revocations,
+        BackupStartup.Components backups) {}

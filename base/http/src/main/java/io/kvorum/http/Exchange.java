@@ -55,6 +55,11 @@ public interface Exchange {
     /** Returns the request body; reading past the listener's limit throws {@link BodyTooLarge}. */
     InputStream body() throws IOException;
 
+    /** Returns the request body with a higher limit, for an authorized upload that is not kept in memory. Call it once. */
+    default InputStream largeBody(long limitBytes) throws IOException {
+        return body();
+    }
+
     /** Returns the response headers, which can be modified until {@link #respond} is called. */
     Headers responseHeaders();
 

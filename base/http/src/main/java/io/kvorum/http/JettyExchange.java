@@ -119,6 +119,12 @@ final class JettyExchange implements Exchange {
     }
 
     @Override
+    public InputStream largeBody(long limitBytes) {
+        body = new LimitedBody(content, limitBytes);
+        return body;
+    }
+
+    @Override
     public Headers responseHeaders() {
         return responseHeaders;
     }

@@ -125,9 +125,11 @@ public final class TokenRotation implements Endpoint {
                 : new BootstrapFiles(serverDirectory).read();
         Key after = Key.of(BootstrapCipher.storageKey(fresh.password()));
         var put = new Operation.Put(after, Bytes.utf8(BootstrapCipher.encrypt(fresh.password(), keys)));
-        List<Operation> acts = before.equals(after)
-                ? List.of(put)
-                : List.of(put, new Operation.DeleteRange(KeyRange.single(before), false));
+        List<Operation> acts = new ArrayList<>(
+                before.equals(after)
+                        ? List.of(put)
+                        : List.of(put, new Operation.DeleteRange(KeyRange.single(before), false)));
+        acts.addAll(BackupKeyRecord.rotation(store, old.password(), fresh.password()));
         var answered = store.txn(
                 new Operation.Txn(found.map(BootstrapData::isUnchanged).stream().toList(), acts, List.of()));
         if (!answered.answer().succeeded()) {

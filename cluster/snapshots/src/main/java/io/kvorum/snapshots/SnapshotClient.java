@@ -37,6 +37,8 @@ public final class SnapshotClient {
     private final URI server;
     private final String password;
     private final SSLContext tls;
+    private String path = SnapshotEndpoint.PATH;
+    private String feature = "snapshots";
 
     private SnapshotClient(URI server, String password, SSLContext tls) {
         this.server = server;
@@ -71,6 +73,13 @@ public final class SnapshotClient {
         }
     }
 
+    /** Uses another endpoint with the same protocol. */
+    public SnapshotClient at(String otherPath, String otherFeature) {
+        path = otherPath;
+        feature = otherFeature;
+        return this;
+    }
+
     private String credentials() {
         byte[] pair = ("server:" + password).getBytes(StandardCharsets.UTF_8);
         return "Basic " + Base64.getEncoder().encodeToString(pair);
@@ -98,8 +107,8 @@ public final class SnapshotClient {
             return last;
         } catch (ConnectException e) {
             throw new SnapshotOperationFailed(
-                    "no response from the server at %s; snapshots require a running server, so start it first"
-                            .formatted(server),
+                    "no response from the server at %s; %s require a running server, so start it first"
+                            .formatted(server, feature),
                     e);
         } catch (IOException e) {
             throw new SnapshotOperationFailed("the request to %s failed: %s".formatted(server, e), e);
@@ -107,8 +116,7 @@ public final class SnapshotClient {
     }
 
     private HttpURLConnection post(byte[] request) throws IOException {
-        HttpURLConnection connection =
-                CliConnection.to(server.resolve(SnapshotEndpoint.PATH), tls, CONNECT_LIMIT, ANSWER_LIMIT);
+        HttpURLConnection connection = CliConnection.to(server.resolve(path), tls, CONNECT_LIMIT, ANSWER_LIMIT);
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setRequestProperty("Accept", SnapshotEndpoint.LINES);
         connection.setRequestProperty("Authorization", credentials());

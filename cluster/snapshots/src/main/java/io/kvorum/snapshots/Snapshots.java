@@ -2,6 +2,7 @@ package io.kvorum.snapshots;
 
 import io.kvorum.model.Sha256;
 import io.kvorum.snapshot.PointInTimeContent;
+import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.Route;
@@ -28,6 +29,7 @@ public final class Snapshots implements ServerComponent {
     private final NewestSnapshot newest;
     private final SnapshotMonitor monitor;
     private final RestoreTestSchedule restoreTests;
+    private volatile Runnable savedListener = () -> {};
 
     /**
      * Starts the automatic snapshots and the uploads, if they are enabled.
@@ -50,7 +52,13 @@ public final class Snapshots implements ServerComponent {
         var history = new SnapshotHistory(settings.serverDirectory().resolve("db/snapshot-history.json"));
         this.newest = new NewestSnapshot(new SnapshotCatalogue(settings.directory()), node, LIST_TIMEOUT);
         this.monitor = new SnapshotMonitor(settings, node, newest, history, clock);
-        var observers = new SnapshotObservers(List.of(monitor, new SnapshotMetrics(metrics), records));
+        var announcer = new SnapshotObserver() {
+            @Override
+            public void saved(SavedSnapshot snapshot, Duration took) {
+                savedListener.run();
+            }
+        };
+        var observers = new SnapshotObservers(List.of(monitor, new SnapshotMetrics(metrics), records, announcer));
         this.service = new SnapshotService(
                 store,
                 settings,
@@ -78,6 +86,18 @@ public final class Snapshots implements ServerComponent {
      */
     public SnapshotHealth health() {
         return monitor.health();
+    }
+
+    /** Sets the one listener for new snapshots. It must not block. */
+    public void onSaved(Runnable listener) {
+        savedListener = listener;
+    }
+
+    /** Returns the S3 options with those of their configuration Secret. */
+    public static S3Options resolve(S3Options given, ClusterApi api) {
+        return given.secret()
+                .map(name -> new S3ConfigSecret(new Api(api)).read(name).under(given))
+                .orElse(given);
     }
 
     @Override

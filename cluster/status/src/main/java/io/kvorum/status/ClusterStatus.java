@@ -2,6 +2,7 @@ package io.kvorum.status;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param problemDetails the reasons why the cluster is not healthy
  * @param nextExpiry the certificate that expires first
  * @param workloads null if they could not be listed, or the server runs an earlier release
+ * @param backups null likewise
  */
 public record ClusterStatus(
         Instant time,
@@ -23,11 +25,57 @@ public record ClusterStatus(
         Datastore datastore,
         Snapshots snapshots,
         @Nullable Certificate nextExpiry,
-        @Nullable Workloads workloads) {
+        @Nullable Workloads workloads,
+        @Nullable BackupStatus backups) {
     public ClusterStatus {
         problemDetails = List.copyOf(problemDetails);
         servers = List.copyOf(servers);
         nodes = List.copyOf(nodes);
+    }
+
+    /** A status without backups. */
+    public ClusterStatus(
+            Instant time,
+            String reportedBy,
+            Health health,
+            List<HealthProblem> problemDetails,
+            Quorum quorum,
+            List<Server> servers,
+            List<Node> nodes,
+            Datastore datastore,
+            Snapshots snapshots,
+            @Nullable Certificate nextExpiry,
+            @Nullable Workloads workloads) {
+        this(
+                time,
+                reportedBy,
+                health,
+                problemDetails,
+                quorum,
+                servers,
+                nodes,
+                datastore,
+                snapshots,
+                nextExpiry,
+                workloads,
+                null);
+    }
+
+    ClusterStatus with(BackupStatus.Report report) {
+        return new ClusterStatus(
+                time,
+                reportedBy,
+                health == Health.HEALTHY && !report.problems().isEmpty() ? Health.DEGRADED : health,
+                Stream.concat(problemDetails.stream(), report.problems().stream())
+                        .toList(),
+                quorum,
+                servers,
+                nodes,
+                datastore,
+                snapshots,
+                nextExpiry,
+                workloads,
+                report.status());
     }
 
     /** Returns one sentence for each problem. */

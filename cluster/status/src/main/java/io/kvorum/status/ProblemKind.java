@@ -41,6 +41,16 @@ public enum ProblemKind {
             "RestoreTestFailed",
             WARNING,
             "Check the server's disk, and save a new snapshot with `k3s etcd-snapshot save`."),
+    BACKUP_FAILED("BackupFailed", WARNING, "Correct the cause. The servers retry; `k3s backup save` tries at once."),
+    BACKUP_OVERDUE("BackupOverdue", WARNING, "Run `k3s backup save` on a server to see the error."),
+    BACKUP_TEST_FAILED(
+            "BackupTestFailed",
+            WARNING,
+            "Check the target's disk, then run `k3s backup save` and `k3s backup verify`."),
+    VOLUME_RESTORE_PENDING(
+            "VolumeRestorePending",
+            WARNING,
+            "Start the node and connect the target, or run `k3s backup restore --cancel`."),
     CERTIFICATE_EXPIRING("CertificateExpiring", WARNING, "Run `k3s doctor` on that server for the renewal steps."),
     /** A problem from a server of an earlier release, which reports only the message. */
     UNCLASSIFIED("Unclassified", WARNING, "Run `k3s doctor` on a server.");

@@ -50,6 +50,9 @@ public final class StatusJson {
         json.set("snapshots", write(status.snapshots()));
         json.set("nextExpiry", write(status.nextExpiry()));
         json.set("workloads", write(status.workloads()));
+        json.set(
+                "backups",
+                status.backups() == null ? json.nullNode() : status.backups().json());
         return json;
     }
 
@@ -134,7 +137,8 @@ public final class StatusJson {
                         number(datastore.path("quotaBytes"))),
                 snapshots(json.path("snapshots")),
                 certificate(json.path("nextExpiry")),
-                workloads(json.path("workloads")));
+                workloads(json.path("workloads")),
+                BackupStatus.read(json.path("backups")));
     }
 
     /** Reads the problems of a status document of any release. */
@@ -237,11 +241,11 @@ public final class StatusJson {
         return json.isString() ? json.asString() : null;
     }
 
-    private static @Nullable Instant time(JsonNode json) {
+    static @Nullable Instant time(JsonNode json) {
         return json.isString() ? Instant.parse(json.asString()) : null;
     }
 
-    private static @Nullable String text(@Nullable Instant time) {
+    static @Nullable String text(@Nullable Instant time) {
         return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -63,7 +64,8 @@ public final class StatusService implements ServerComponent {
             ClusterApi api,
             ObjectSource objects,
             Supplier<SortedMap<String, String>> waitingPods,
-            List<String> unsupportedSettings) {}
+            List<String> unsupportedSettings,
+            Callable<BackupStatus.Report> backups) {}
 
     /** @param snapshots supplies the state of this server's snapshots; empty with an external datastore */
     public StatusService(
@@ -90,7 +92,15 @@ public final class StatusService implements ServerComponent {
                 WorkloadObjects.reader(server.objects()),
                 this::addonProblems);
         var collector = new StatusCollector(datastore, this::report, peers::report, listings, clock);
-        this.status = new CachedValue<>(collector::collect, STATUS_LIFETIME, System::nanoTime);
+        this.status = new CachedValue<>(() -> collect(collector), STATUS_LIFETIME, System::nanoTime);
+    }
+
+    private ClusterStatus collect(StatusCollector collector) {
+        AsyncCall<BackupStatus.Report> backups = AsyncCall.start(server.backups());
+        ClusterStatus collected = collector.collect();
+        return backups.within(collected.quorum().isPresent() ? PeerClient.RESPONSE_LIMIT : PeerClient.CONNECT_LIMIT)
+                .map(collected::with)
+                .orElse(collected);
     }
 
     /** Returns the status, which is at most a second old. Blocks while it is collected. */

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.http.Endpoint;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.devices.DeviceManager;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ public final class Kubelet implements AutoCloseable {
     private final PodNetworking network;
     private final PodRuntime podRuntime;
     private final ShutdownStack parts = new ShutdownStack();
+    private volatile Endpoint backups = exchange -> exchange.respond(503).close();
 
     /**
      * Creates the kubelet's directories and components.
@@ -127,6 +130,7 @@ public final class Kubelet implements AutoCloseable {
                 podRuntime.facts(network::answeringNodes, health),
                 context.api().client(),
                 context.clock());
+        endpoint.serveBackups(exchange -> backups.handle(exchange));
         var listeners = parts.started(
                 "listeners",
                 new KubeletListeners(
@@ -139,6 +143,13 @@ public final class Kubelet implements AutoCloseable {
     /** All nodes, from the cache; empty until the first list. */
     public List<Node> nodes() {
         return network.nodes();
+    }
+
+    /** Creates the endpoint for backup jobs, and serves it to the kubelet API's authorized callers. */
+    public <T extends Endpoint> T serveBackups(Function<VolumeHost, T> factory) {
+        T endpoint = factory.apply(podRuntime.volumeHost());
+        backups = endpoint;
+        return endpoint;
     }
 
     public boolean isProxyServing() {

@@ -1,11 +1,13 @@
 package io.kvorum.kubelet;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.InformerScope;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.volume.LocalPathConfig;
 import io.kvorum.kubelet.api.ApiCsiNodePublisher;
 import io.kvorum.kubelet.api.ApiObjects;
 import io.kvorum.kubelet.api.ApiPodEvents;
@@ -43,6 +45,7 @@ import io.kvorum.kubelet.pod.PodWorkers;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.server.HealthEndpoint;
 import io.kvorum.kubelet.server.KubeletEndpoint;
+import io.kvorum.kubelet.volume.LocalPathRoots;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.BackgroundTask;
@@ -50,6 +53,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -171,6 +175,18 @@ final class PodRuntime implements AutoCloseable {
     /** Stops all pods, because the host shuts down. */
     void shutDown(ShutdownSettings settings) throws InterruptedException {
         workers.shutDown(settings);
+    }
+
+    VolumeHost volumeHost() {
+        var roots = new LocalPathRoots(
+                config.paths().localVolumes(), () -> context.api().find(ConfigMap.class, LocalPathConfig.KEY));
+        return new VolumeHost(
+                config.paths(),
+                roots,
+                () -> running.getCount() == 0 ? Optional.of(pods()) : Optional.empty(),
+                runtime.cri(),
+                runtime.cgroupDriver(),
+                probeResults.pauses());
     }
 
     PodWorkers workers() {

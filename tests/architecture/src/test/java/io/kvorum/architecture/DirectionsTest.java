@@ -48,6 +48,7 @@ class DirectionsTest {
         modules.put("pki", Set.of("model", "files"));
         modules.put("http", Set.of("model"));
         modules.put("tunnel", Set.of("model", "http"));
+        modules.put("restic", Set.of("model", "files", "http"));
         modules.put("spdy", Set.of("model"));
         modules.put("mvcc", Set.of("model"));
         modules.put("raft", Set.of("model"));
@@ -71,6 +72,7 @@ class DirectionsTest {
         modules.put("cri", Set.of("model"));
         modules.put("network", Set.of("model", "files", "client"));
         modules.put("kubelet", Set.of("model", "files", "client", "http", "cri", "network"));
+        modules.put("volumebackup", Set.of("model", "files", "http", "restic", "client", "cri", "kubelet"));
         modules.put("serverconnection", Set.of("model", "files", "http", "tunnel"));
         modules.put("localpath", Set.of("model", "client"));
         modules.put("servicelb", Set.of("model", "client"));
@@ -168,6 +170,22 @@ class DirectionsTest {
                         "certificates",
                         "snapshots"));
         modules.put("notifications", Set.of("model", "files", "pki", "http", "snapshot", "supervisor", "status"));
+        modules.put(
+                "backups",
+                Set.of(
+                        "model",
+                        "files",
+                        "pki",
+                        "http",
+                        "restic",
+                        "mvcc",
+                        "store",
+                        "snapshot",
+                        "supervisor",
+                        "client",
+                        "certificates",
+                        "snapshots",
+                        "status"));
         modules.put("manifests", Set.of("model", "apimachinery", "client", "supervisor"));
         modules.put(
                 "controlplane",
@@ -206,6 +224,7 @@ class DirectionsTest {
                         "crictl",
                         "status",
                         "notifications",
+                        "backups",
                         "server"));
         modules.put(
                 "testcluster",

@@ -135,6 +135,11 @@ public final class ObservedExchange implements Exchange {
     }
 
     @Override
+    public InputStream largeBody(long limitBytes) throws IOException {
+        return inner.largeBody(limitBytes);
+    }
+
+    @Override
     public Headers responseHeaders() {
         return inner.responseHeaders();
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 
 /** S3 flags of {@code etcd-snapshot}, one for each {@link S3Option}. Unset flags default to the server's settings. */
 @Command
-final class SnapshotS3Flags {
+public final class SnapshotS3Flags {
     private final SortedMap<String, String> given = new TreeMap<>();
 
     @Spec(Spec.Target.MIXEE)
@@ -22,7 +22,7 @@ final class SnapshotS3Flags {
     }
 
     /** Returns the flags that are set, by option name. */
-    SortedMap<String, String> given() {
+    public SortedMap<String, String> given() {
         return Collections.unmodifiableSortedMap(given);
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.cli.status;
 
+import io.kvorum.status.BackupStatus;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Datastore;
@@ -54,6 +55,7 @@ record StatusText(ClusterStatus status) {
             rows.add(List.of("Snapshots:", "local " + age(snapshots.local()) + ", S3 " + age(snapshots.s3())));
             rows.add(List.of("Restore test:", restoreTest()));
         }
+        Optional.ofNullable(status.backups()).ifPresent(backups -> rows.add(List.of("Backups:", backups(backups))));
         rows.add(List.of("Next expiry:", certificate()));
         String retrying = status.servers().stream()
                 .flatMap(server -> retrying(server).stream())
@@ -115,6 +117,27 @@ record StatusText(ClusterStatus status) {
                 ? "none"
                 : workloads.available() + " of " + workloads.total() + " available"
                         + (status.quorum().isPresent() ? "" : " (last known state)");
+    }
+
+    private String backups(BackupStatus backups) {
+        String targets = backups.targets().isEmpty()
+                ? "no target"
+                : String.join(
+                        ", ",
+                        backups.targets().stream()
+                                .map(target -> target.name() + " " + age(target.saved()))
+                                .toList());
+        int total = backups.volumes().size();
+        return total == 0
+                ? targets
+                : "%s; %d of %d volumes%s"
+                        .formatted(
+                                targets,
+                                total - backups.claimsWithoutBackup().size(),
+                                total,
+                                backups.oldestVolumeBackup()
+                                        .map(time -> ", the oldest " + age(time))
+                                        .orElse(""));
     }
 
     private String datastore() {

@@ -1,6 +1,7 @@
 package io.kvorum.server.config;
 
 import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.kvorum.backups.BackupSettings;
 import io.kvorum.certificates.Certificates;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
@@ -55,6 +56,7 @@ public record ServerConfig(
         boolean isVerbose,
         boolean isAutoDefragEnabled,
         SnapshotSettings snapshots,
+        BackupSettings backups,
         NotificationSettings notifications,
         Recovery recovery) {
     /** The name of cluster DNS in {@code --disable}. */

@@ -114,6 +114,7 @@ public final class ServerConfigReader {
                 settings.isOn(NodeOptions.DEBUG),
                 !settings.isOn(ServerOptions.ETCD_DISABLE_AUTO_DEFRAG),
                 new SnapshotSettingsReader(settings).read(),
+                BackupOptions.read(settings),
                 NotificationSettingsReader.read(settings),
                 recovery());
     }

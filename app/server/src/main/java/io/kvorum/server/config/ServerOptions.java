@@ -44,8 +44,17 @@ public final class ServerOptions {
     private static final OptionGroup SNAPSHOTS = OptionGroup.ofServer("Snapshots");
     private static final OptionGroup S3 = OptionGroup.ofServer("Snapshots on S3");
     private static final OptionGroup NOTIFICATIONS = OptionGroup.ofServer("Notifications");
-    static final List<OptionGroup> GROUPS =
-            List.of(LISTENER, CLUSTER, KUBECONFIG, NETWORK, COMPONENTS, DATASTORE, SNAPSHOTS, S3, NOTIFICATIONS);
+    static final List<OptionGroup> GROUPS = List.of(
+            LISTENER,
+            CLUSTER,
+            KUBECONFIG,
+            NETWORK,
+            COMPONENTS,
+            DATASTORE,
+            SNAPSHOTS,
+            S3,
+            BackupOptions.GROUP,
+            NOTIFICATIONS);
 
     static final Option<String> BIND_ADDRESS = LISTENER.flag("bind-address", IP_ADDRESS)
             .defaultValue("0.0.0.0")

@@ -1,6 +1,7 @@
 package io.kvorum.server.health;
 
 import io.kvorum.apiserver.ApiServer;
+import io.kvorum.backups.Backups;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.task.TaskRegistry;
@@ -20,6 +21,7 @@ public record ServerContext(
         ApiServer api,
         EventRecorder events,
         ServerComponent snapshots,
+        Backups backups,
         PrometheusRegistry metrics,
         TaskRegistry tasks,
         InstantSource clock) {}

@@ -33,7 +33,8 @@ final class StatusStartup {
                         context.api()::summaries,
                         context.api()::waitingPods,
                         UnsupportedSettings.parse(
-                                config.node().startAnnotations().getOrDefault(UnsupportedSettings.ANNOTATION, ""))),
+                                config.node().startAnnotations().getOrDefault(UnsupportedSettings.ANNOTATION, "")),
+                        context.backups()::report),
                 probe(context, datastore),
                 () -> context.snapshots() instanceof Snapshots snapshots
                         ? Optional.of(snapshots.health())

@@ -83,7 +83,11 @@ public final class KubeletStartup {
     }
 
     static NodePrograms programs(boolean prefersBundled) {
-        return new NodePrograms(distribution().resolve("programs"), prefersBundled);
+        return new NodePrograms(bundledPrograms(), prefersBundled);
+    }
+
+    public static Path bundledPrograms() {
+        return distribution().resolve("programs");
     }
 
     /**

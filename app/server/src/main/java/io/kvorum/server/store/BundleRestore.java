@@ -5,6 +5,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.OptionTable;
+import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.host.LocalHost;
@@ -54,16 +55,21 @@ public final class BundleRestore {
         }
         bundle.extract(snapshot);
         bundle.putFiles(content, directories(configFile, dataDirectory), notes);
+        return ServerReset.run(config(snapshot, content.token()), clock, notes);
+    }
+
+    /** Returns this host's configuration for restoring a snapshot. */
+    ServerConfig config(Path snapshot, String token) {
         Settings settings = Settings.merge(
                 OptionTable.server(),
                 List.of(
                         "--cluster-reset",
                         "--cluster-reset-restore-path=" + snapshot,
-                        "--token=" + content.token(),
+                        "--token=" + token,
                         "--data-dir=" + dataDirectory),
                 environment,
                 new ConfigurationFiles(configFile));
-        return ServerReset.run(ServerConfigReader.read(settings, LocalHost.read()), clock, notes);
+        return ServerConfigReader.read(settings, LocalHost.read());
     }
 
     /** Returns the directories of a server's configuration and manifests. */

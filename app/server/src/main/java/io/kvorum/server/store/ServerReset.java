@@ -21,8 +21,18 @@ public final class ServerReset {
 
     /** See {@link ClusterReset#run}. */
     public static String run(ServerConfig config, InstantSource clock, Consumer<String> notes) {
+        return run(config, clock, notes, notes);
+    }
+
+    /** Omits the manual steps for nodes and volumes. */
+    static void runWithoutReport(ServerConfig config, InstantSource clock, Consumer<String> notes) {
+        var _ = run(config, clock, notes, _ -> {});
+    }
+
+    private static String run(
+            ServerConfig config, InstantSource clock, Consumer<String> notes, Consumer<String> report) {
         try (var _ = DataDirectoryLock.take(config.dataDir())) {
-            return reset(config, clock, notes);
+            return reset(config, clock, notes, report);
         } catch (IOException e) {
             throw new UncheckedIOException("cluster reset failed", e);
         } catch (MemberDamaged | OperatorError e) {
@@ -32,7 +42,8 @@ public final class ServerReset {
         }
     }
 
-    private static String reset(ServerConfig config, InstantSource clock, Consumer<String> notes) {
+    private static String reset(
+            ServerConfig config, InstantSource clock, Consumer<String> notes, Consumer<String> report) {
         Path directory = StoreOrigin.storeDirectory(config.serverDirectory());
         var nodes = new RestoredNodes(directory);
         nodes.beforeReset();
@@ -40,7 +51,7 @@ public final class ServerReset {
             var request = new ClusterReset.Request(
                     config.recovery().snapshot(), config.snapshots(), () -> EtcdMembershipReset.run(config, clock));
             String message = ClusterReset.run(config.datastoreSettings(), request, clock, notes);
-            RestoreReport.read(directory).lines(config.node().name()).forEach(notes);
+            RestoreReport.read(directory).lines(config.node().name()).forEach(report);
             return message;
         } finally {
             if (!nodes.isPending()) {

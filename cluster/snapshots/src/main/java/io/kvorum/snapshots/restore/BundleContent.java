@@ -47,7 +47,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
     }
 
     /** Reads the content from a server's disk. */
-    static BundleContent of(String token, Directories directories) throws IOException {
+    public static BundleContent of(String token, Directories directories) throws IOException {
         SortedMap<String, String> files = new TreeMap<>();
         for (String each : List.of("config.yaml", "registries.yaml")) {
             if (Files.isRegularFile(directories.config().resolve(each))) {
@@ -81,7 +81,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         }
     }
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         ObjectNode document = JsonMapper.shared().createObjectNode().put("token", token);
         ObjectNode texts = document.putObject("files");
         files.forEach((name, text) ->
@@ -89,7 +89,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         return document.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    static BundleContent parse(byte[] bytes) {
+    public static BundleContent parse(byte[] bytes) {
         try {
             JsonNode document = JsonMapper.shared().readTree(bytes);
             SortedMap<String, String> files = new TreeMap<>();
@@ -110,9 +110,14 @@ public record BundleContent(String token, SortedMap<String, String> files) {
      * it. Host-specific settings are commented out.
      */
     void put(Directories directories, Consumer<String> notes) throws IOException {
+        put(directories, Set.of(), notes);
+    }
+
+    /** Also comments out these settings. */
+    public void put(Directories directories, Set<String> omitted, Consumer<String> notes) throws IOException {
         for (var entry : files.entrySet()) {
             Path target = directories.place(entry.getKey());
-            String text = isConfiguration(entry.getKey()) ? forAnyMachine(entry.getValue()) : entry.getValue();
+            String text = isConfiguration(entry.getKey()) ? forAnyMachine(entry.getValue(), omitted) : entry.getValue();
             if (Files.exists(target) && Files.readString(target).equals(text)) {
                 continue;
             }
@@ -130,14 +135,14 @@ public record BundleContent(String token, SortedMap<String, String> files) {
     }
 
     /** Comments out the host-specific settings, because the addresses and the server to join belong to the lost host. */
-    static String forAnyMachine(String yaml) {
+    static String forAnyMachine(String yaml, Set<String> omitted) {
         var out = new StringBuilder();
         boolean isLeftOut = false;
         for (String line : yaml.lines().toList()) {
             boolean goesOn = line.startsWith(" ") || line.startsWith("-") || line.isBlank();
             if (!goesOn) {
                 String key = line.split(":", 2)[0].strip().replaceAll("[\"'+]", "");
-                isLeftOut = OF_ONE_MACHINE.contains(key);
+                isLeftOut = OF_ONE_MACHINE.contains(key) || omitted.contains(key);
             }
             out.append(isLeftOut && !line.isBlank() ? "# specific to the original host: " : "")
                     .append(line)

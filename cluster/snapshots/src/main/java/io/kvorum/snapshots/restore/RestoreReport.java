@@ -30,6 +30,7 @@ public final class RestoreReport {
     private static final String VOLUME_STEPS = """
             Their pods wait. Start the node with its disk, or copy the directory from a backup to that path on a host with that --node-name.
               Copy it under another name and then rename it, so that no pod starts on partial data.
+            If the servers have a --backup-target, start this one and run: k3s backup restore --node NAME
               To start with an empty volume instead, delete the claim and its pod, and the Node if its host is lost.""";
 
     private record Node(String name, String hostName, boolean isServer) {}

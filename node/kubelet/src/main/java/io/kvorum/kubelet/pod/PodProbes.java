@@ -84,6 +84,11 @@ final class PodProbes {
         }
 
         @Override
+        public boolean wasPausedSince(long nanos) {
+            return results.pauses().wasPausedSince(pod.getMetadata().getUid(), nanos);
+        }
+
+        @Override
         public void started() {
             news.about(id, name, old -> old.withStarted(true));
         }

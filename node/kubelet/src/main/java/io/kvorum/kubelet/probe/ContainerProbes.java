@@ -31,6 +31,11 @@ public final class ContainerProbes implements AutoCloseable {
 
         /** A check succeeded with a warning, for the ProbeWarning event. */
         void warning(String message);
+
+        /** Returns true if a backup has frozen the container at any time since this one. */
+        default boolean wasPausedSince(long nanos) {
+            return false;
+        }
     }
 
     private static final String STARTUP = "startup";
@@ -156,8 +161,17 @@ public final class ContainerProbes implements AutoCloseable {
         }
 
         private void check() {
-            dueNanos = System.nanoTime() + period.toNanos();
-            if (isOver(kind) || !handle(checks.run(probe, subject))) {
+            long beginNanos = System.nanoTime();
+            dueNanos = beginNanos + period.toNanos();
+            if (isOver(kind)) {
+                task.cancel();
+                return;
+            }
+            if (listener.wasPausedSince(beginNanos)) {
+                return;
+            }
+            CheckOutcome outcome = checks.run(probe, subject);
+            if (!listener.wasPausedSince(beginNanos) && !handle(outcome)) {
                 task.cancel();
             }
         }

@@ -10,6 +10,11 @@ public final class ProbeResults {
     public record Result(PodRef pod, String container, String probe, boolean isHealthy) {}
 
     private final Map<PodRef, Map<Result, Long>> counts = new HashMap<>();
+    private final ProbePauses pauses = new ProbePauses();
+
+    public ProbePauses pauses() {
+        return pauses;
+    }
 
     public synchronized void begin(PodRef pod) {
         counts.computeIfAbsent(pod, fresh -> new HashMap<>());

@@ -77,6 +77,7 @@ public final class KubeletEndpoint implements Endpoint {
     private final KubeletAuth callers;
     private final HealthEndpoint health;
     private final InstantSource clock;
+    private volatile Endpoint backups = exchange -> text(exchange, 404, "404 page not found");
 
     /**
      * The node state that the API serves.
@@ -131,6 +132,10 @@ public final class KubeletEndpoint implements Endpoint {
         }
     }
 
+    public void serveBackups(Endpoint endpoint) {
+        backups = endpoint;
+    }
+
     /** Serves an anonymous request to the read-only port. */
     public void serveReadOnly(Exchange exchange) throws IOException {
         if (READ_ONLY_PATHS.contains(exchange.path().substring(1).split("/", 2)[0])) {
@@ -172,6 +177,7 @@ public final class KubeletEndpoint implements Endpoint {
                             "application/json",
                             bytes(Configz.of(config, cgroupDriver).toString()));
                 case "metrics" -> metrics(exchange, path);
+                case "backup" -> backups.handle(exchange);
                 case "localVolumes" -> localVolumes(exchange, path);
                 default -> text(exchange, 404, "404 page not found");
             }

@@ -39,6 +39,29 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
         }
     }
 
+    /** Finds the storage path of a volume's directory, and rejects symbolic links below that path. */
+    public LocalPathDirectory locate(Path path) throws IOException {
+        Path root = path.getParent();
+        if (path.startsWith(standard)) {
+            root = standard;
+        } else {
+            while (root != null && !isConfigured(root)) {
+                root = root.getParent();
+            }
+        }
+        if (root == null
+                && PROVISIONED.matcher(String.valueOf(path.getFileName())).matches()) {
+            root = path.getParent();
+        }
+        if (root == null) {
+            throw new IOException(
+                    "%s is not in a storage path; add that to the ConfigMap %s".formatted(path, LocalPathConfig.KEY));
+        }
+        LocalPathDirectory directory = LocalPathDirectory.below(root.toString(), path.toString());
+        new LocalPathDirectory(root, path.resolve("content")).requireNoLinks();
+        return directory;
+    }
+
     private boolean isConfigured(Path root) throws IOException {
         try {
             return config.get().stream()

@@ -38,6 +38,7 @@ public final class Checks {
                             "members",
                             "server-count",
                             "snapshot",
+                            "backups",
                             "webhooks",
                             "placement",
                             "workloads")
@@ -80,6 +81,7 @@ public final class Checks {
                         "https://%s:%d"
                                 .formatted(local.host().address(), server.url().getPort())),
                 notingUnreachableServers(HostChecks.snapshots(reachable(facts.hosts()))),
+                BackupCheck.judge(local.name(), facts.status()),
                 WebhookCheck.judge(local.name(), facts.webhooks()),
                 PlacementCheck.judge(local.name(), facts.placement(), facts.nodeList()),
                 WorkloadCheck.judge(local.name(), facts.status()));

@@ -1,0 +1,144 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.snapshot.SnapshotS3Flags;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code backup}: backs up and restores the whole site. */
+@Command(
+        name = "backup",
+        mixinStandardHelpOptions = true,
+        description =
+                "Save, list, restore, verify and prune backups, which contain the cluster state and the data of local-path volumes.",
+        footer = {
+            "",
+            "Set --backup-target on the servers first. To restore a site on a new host:",
+            "  k3s backup restore --backup-target TARGET --token TOKEN"
+        },
+        subcommands = {
+            BackupCommand.Save.class,
+            BackupCommand.ListBackups.class,
+            BackupRestoreCommand.class,
+            BackupCommand.Verify.class,
+            BackupCommand.Prune.class
+        })
+public final class BackupCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(name = "save", mixinStandardHelpOptions = true, description = "Save a backup to each target.")
+    static final class Save implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                defaultValue = "on-demand",
+                description = "Prefix of the backup's name.")
+        private String name;
+
+        @Override
+        public Integer call() {
+            return flags.output().backups(flags.send(flags.request("save", name)), true);
+        }
+    }
+
+    @Command(
+            name = "list",
+            aliases = "ls",
+            mixinStandardHelpOptions = true,
+            description =
+                    "List the backups, or the volumes of one. With --backup-target and a token, it needs no server.")
+    static final class ListBackups implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Mixin
+        private SnapshotS3Flags s3 = new SnapshotS3Flags();
+
+        @Parameters(
+                paramLabel = "NAME",
+                arity = "0..1",
+                defaultValue = "",
+                description = "Backup whose volumes to list.")
+        private String name;
+
+        @Override
+        public Integer call() {
+            return flags.output()
+                    .backups(
+                            flags.namesTargetAndToken()
+                                    ? flags.offline(s3, target -> target.list(name))
+                                    : flags.send(flags.request("list", name)),
+                            !name.isEmpty());
+        }
+    }
+
+    @Command(
+            name = "verify",
+            mixinStandardHelpOptions = true,
+            description = "Download, decrypt and check all data of a backup.")
+    static final class Verify implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Parameters(
+                paramLabel = "NAME",
+                arity = "0..1",
+                defaultValue = "",
+                description = "Backup to verify (default: the newest).")
+        private String name;
+
+        @Override
+        public Integer call() {
+            JsonNode result = flags.send(flags.request("verify", name));
+            return flags.output().sentences(result, result.path("problems").isEmpty() ? "is intact" : "was checked");
+        }
+    }
+
+    @Command(
+            name = "prune",
+            mixinStandardHelpOptions = true,
+            description = "Delete the backups beyond the retention, or one backup, and free their space.")
+    static final class Prune implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Option(
+                names = {"--retention", "--backup-retention"},
+                paramLabel = "COUNT",
+                description =
+                        "Number of scheduled backups, and of on-demand ones, to keep (default: the server's setting).")
+        private @Nullable Integer retention;
+
+        @Option(names = "--dry-run", description = "Show what would be deleted.")
+        private boolean isDryRun;
+
+        @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Backup to delete.")
+        private String name;
+
+        @Override
+        public Integer call() {
+            ObjectNode request = flags.request("prune", name).put("dryRun", isDryRun);
+            if (retention != null) {
+                flags.require(retention >= 0, "--retention must not be negative");
+                request.put("retention", retention);
+            }
+            return flags.output().sentences(flags.send(request), isDryRun ? "would be deleted" : "was deleted");
+        }
+    }
+}

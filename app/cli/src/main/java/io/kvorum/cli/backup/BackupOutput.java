@@ -1,0 +1,119 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.options.OutputFormat;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Prints results to standard output, and progress and problems to standard error. Each method for a result returns the exit code. */
+record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
+    void progress(String step) {
+        err.println(step);
+        err.flush();
+    }
+
+    int backups(JsonNode result, boolean listsVolumes) {
+        return print(result, () -> {
+            table(
+                    List.of("Name", "Target", "Created", "Volumes", "Size"),
+                    result.path("backups").valueStream().map(BackupOutput::backupRow));
+            if (listsVolumes && result.findValue("claim") != null) {
+                out.println();
+                table(
+                        List.of("Claim", "Target", "Node", "Consistency", "Size"),
+                        result.path("backups")
+                                .valueStream()
+                                .flatMap(backup -> backup.path("volumes")
+                                        .valueStream()
+                                        .map(volume -> List.of(
+                                                text(volume, "claim"),
+                                                text(backup, "target"),
+                                                text(volume, "node"),
+                                                or(text(volume, "consistency"), "not saved"),
+                                                size(volume.path("bytes").asLong())))));
+            }
+        });
+    }
+
+    int sentences(JsonNode result, String predicate) {
+        return print(
+                result,
+                () -> result.path("backups")
+                        .forEach(backup -> out.printf(
+                                "Backup %s in %s %s.%n", text(backup, "name"), text(backup, "target"), predicate)));
+    }
+
+    int restores(JsonNode result, String conclusion) {
+        return print(result, () -> {
+            table(
+                    List.of("Claim", "Backup", "Saved", "Consistency", "Size", "Node", "Existing data"),
+                    result.path("restores").valueStream().map(BackupOutput::restoreRow));
+            out.println(conclusion);
+        });
+    }
+
+    private static List<String> backupRow(JsonNode backup) {
+        JsonNode volumes = backup.path("volumes");
+        long saved = volumes.valueStream()
+                .filter(volume -> text(volume, "error").isEmpty())
+                .count();
+        return List.of(
+                text(backup, "name"),
+                text(backup, "target"),
+                text(backup, "time"),
+                saved + " of " + volumes.size(),
+                size(volumes.valueStream()
+                        .mapToLong(volume -> volume.path("bytes").asLong())
+                        .sum()));
+    }
+
+    private static List<String> restoreRow(JsonNode restore) {
+        boolean isEmpty = text(restore, "consistency").isEmpty();
+        return List.of(
+                text(restore, "claim"),
+                isEmpty ? "none (opted out)" : text(restore, "backup"),
+                isEmpty ? "-" : text(restore, "time"),
+                or(text(restore, "consistency"), "-"),
+                size(restore.path("bytes").asLong()),
+                or(text(restore, "node"), text(restore, "previousNode") + ", or another"),
+                text(restore, "existingData"));
+    }
+
+    private int print(JsonNode result, Runnable asTable) {
+        if (format == OutputFormat.TABLE) {
+            asTable.run();
+        } else {
+            out.println(format.text(result));
+        }
+        out.flush();
+        result.path("problems").forEach(problem -> progress("error: " + problem.asString()));
+        return result.path("problems").isEmpty() ? 0 : 1;
+    }
+
+    private void table(List<String> header, Stream<List<String>> body) {
+        List<List<String>> rows = Stream.concat(Stream.of(header), body).toList();
+        String layout = IntStream.range(0, header.size())
+                .mapToObj(column -> "%-"
+                        + rows.stream()
+                                .mapToInt(row -> row.get(column).length())
+                                .max()
+                                .orElseThrow() + "s")
+                .collect(Collectors.joining("  "));
+        rows.forEach(row -> out.println(layout.formatted(row.toArray()).stripTrailing()));
+    }
+
+    private static String size(long bytes) {
+        return bytes < 10 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
+    }
+
+    private static String text(JsonNode json, String field) {
+        return json.path(field).asString("");
+    }
+
+    private static String or(String text, String fallback) {
+        return text.isEmpty() ? fallback : text;
+    }
+}

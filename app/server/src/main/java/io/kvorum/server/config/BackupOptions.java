@@ -1,0 +1,67 @@
+package io.kvorum.server.config;
+
+import io.kvorum.backups.BackupSettings;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.snapshots.S3Options;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The backup flags of a server. */
+final class BackupOptions {
+    static final OptionGroup GROUP = OptionGroup.ofServer("Backups");
+
+    private static final Option<String> TARGET = GROUP.flag("backup-target", OptionType.LIST)
+            .help("Destination of backups with volume data: " + BackupTarget.FORMS);
+    private static final Option<String> CRON = GROUP.flag("backup-schedule-cron", OptionType.CRON)
+            .defaultValue("30 */12 * * *")
+            .help("Backup schedule in cron format");
+    private static final Option<Boolean> DISABLE_SCHEDULE =
+            GROUP.flag("backup-disable-schedule", OptionType.BOOLEAN).help("Save backups only on demand");
+    private static final Option<Integer> RETENTION = GROUP.flag("backup-retention", OptionType.COUNT)
+            .defaultValue("14")
+            .help("Number of scheduled backups, and of on-demand ones, to keep in each target; 0 keeps all");
+    private static final Option<Integer> BANDWIDTH = GROUP.flag("backup-bandwidth-limit", OptionType.COUNT)
+            .defaultValue("0")
+            .help("Upload limit for S3 and directory targets, in KiB/s for the whole cluster; 0 is unlimited");
+    private static final Option<Duration> TIMEOUT = GROUP.flag("backup-timeout", OptionType.INTERVAL)
+            .defaultValue("12h")
+            .help("Time limit for one node's part of a backup or restore, up to 48h");
+
+    /** At a lower rate, the uploads that queue for one connection would time out. */
+    private static final int MIN_KIBIBYTES = 64;
+
+    private BackupOptions() {}
+
+    static BackupSettings read(Settings settings) {
+        Set<BackupTarget> targets = new LinkedHashSet<>();
+        for (String text : settings.list(TARGET)) {
+            try {
+                var target = new BackupTarget(text);
+                S3Options s3 = new SnapshotSettingsReader(settings).s3();
+                if (target.isS3() && s3.secret().isEmpty()) {
+                    var _ = target.s3Settings(s3);
+                }
+                targets.add(target);
+            } catch (IllegalArgumentException e) {
+                settings.problem(String.valueOf(e.getMessage()));
+            }
+        }
+        int kibibytes = settings.get(BANDWIDTH);
+        if (kibibytes != 0 && kibibytes < MIN_KIBIBYTES) {
+            settings.problem("--backup-bandwidth-limit must be 0, or at least " + MIN_KIBIBYTES);
+        }
+        Duration timeout = settings.get(TIMEOUT);
+        if (timeout.isZero() || timeout.compareTo(Duration.ofDays(2)) > 0) {
+            settings.problem("--backup-timeout must be above 0 and at most 48h");
+        }
+        return new BackupSettings(
+                List.copyOf(targets),
+                settings.isOn(DISABLE_SCHEDULE) ? "" : settings.get(CRON),
+                Math.max(0, settings.get(RETENTION)),
+                kibibytes * 1024L,
+                timeout,
+                settings.get(NodeOptions.CONFIG).toAbsolutePath());
+    }
+}

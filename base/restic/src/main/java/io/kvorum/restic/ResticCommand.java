@@ -1,0 +1,163 @@
+package io.kvorum.restic;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+
+/** One run of restic, with limited memory and priority. An interrupt kills the process. Not thread-safe. */
+public final class ResticCommand {
+    public static final String SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+
+    /** Makes restic the first victim of the OOM killer instead of inheriting the server's protection. The data limit is 1 GiB. */
+    private static final String LIMITS = "echo 1000 >/proc/self/oom_score_adj; ulimit -d 1048576; exec nice -n \"$@\"";
+
+    /**
+     * Runs restic in a root that holds only the programs, the scratch directory and one more directory. So neither a link that a pod
+     * swaps in during a backup nor a crafted snapshot reaches other files of the host.
+     */
+    private static final String CONFINEMENT = """
+            programs=$1 directory=$2 options=$3
+            shift 3
+            mkdir -p root
+            mount -n -t tmpfs -o size=64k,nodev restic root
+            mkdir root/programs root/scratch root/volume
+            mount -n -o bind,ro "$programs" root/programs
+            mount -n -o bind,nodev . root/scratch
+            mount -n -o "bind,nodev,$options" "$directory" root/volume
+            export TMPDIR=/scratch RESTIC_CACHE_DIR=/scratch/cache
+            exec chroot root /programs/lib/ld.so --library-path /programs/lib /programs/libexec/restic "$@"
+            """;
+
+    private static final Duration DEADLINE = Duration.ofDays(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
+    private final Restic restic;
+    private final List<String> arguments;
+    private List<String> launcher;
+    private Consumer<JsonNode> messages = _ -> {};
+    private Runnable check = () -> {};
+    private String input = "";
+    private int niceness = 10;
+
+    ResticCommand(Restic restic, List<String> arguments) {
+        this.restic = restic;
+        this.arguments = arguments;
+        this.launcher = List.of(restic.programs().resolve("bin/restic").toString());
+    }
+
+    /** Lets restic see only this directory, as {@code /volume}. */
+    public ResticCommand confinedTo(Path directory, boolean isWritable) {
+        launcher = List.of(
+                "unshare",
+                "--mount",
+                "--propagation",
+                "slave",
+                "sh",
+                "-ec",
+                CONFINEMENT,
+                "restic",
+                restic.programs().toString(),
+                directory.toString(),
+                isWritable ? "rw" : "ro");
+        return this;
+    }
+
+    /** Passes each line of JSON in restic's output to the listener, on another thread. */
+    public ResticCommand onMessage(Consumer<JsonNode> listener) {
+        messages = listener;
+        return this;
+    }
+
+    /** Runs a check several times a second. An exception from it kills restic. */
+    public ResticCommand checking(Runnable condition) {
+        check = condition;
+        return this;
+    }
+
+    public ResticCommand withInput(String text) {
+        input = text;
+        return this;
+    }
+
+    public ResticCommand atNormalPriority() {
+        niceness = 0;
+        return this;
+    }
+
+    /**
+     * Runs restic, and once more after removing stale locks if the repository is locked.
+     *
+     * @throws BackupFailed if the repository's files are unavailable, or the disk is full
+     * @throws ResticFailed for any other failure of restic
+     */
+    public void run() throws IOException, InterruptedException {
+        try {
+            runOnce();
+        } catch (ResticFailed e) {
+            if (e.exitCode() != ResticFailed.LOCKED) {
+                throw e;
+            }
+            restic.command("unlock").runOnce();
+            runOnce();
+        }
+    }
+
+    private void runOnce() throws IOException, InterruptedException {
+        try (var gateway = new RestGateway(restic.files())) {
+            Process process = start(gateway);
+            try {
+                var output = new ResticOutput(process, messages);
+                try (OutputStream in = process.getOutputStream()) {
+                    in.write(input.getBytes(StandardCharsets.UTF_8));
+                }
+                await(process, gateway);
+                String errors = output.await();
+                if (process.exitValue() != 0) {
+                    gateway.requireAvailable();
+                    throw new ResticFailed(arguments.getFirst(), process.exitValue(), errors);
+                }
+            } finally {
+                var _ = process.destroyForcibly().waitFor(Duration.ofSeconds(10));
+            }
+        }
+    }
+
+    private void await(Process process, RestGateway gateway) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!process.waitFor(CHECK_INTERVAL)) {
+            gateway.requireAvailable();
+            DiskReserve.MINIMUM.require(restic.scratch(), 0);
+            check.run();
+            if (System.nanoTime() - start > DEADLINE.toNanos()) {
+                throw new BackupFailed("restic did not finish within two days");
+            }
+        }
+    }
+
+    private Process start(RestGateway gateway) throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", LIMITS, "restic", Integer.toString(niceness)));
+        command.addAll(launcher);
+        command.addAll(arguments);
+        command.addAll(List.of("--json", "--pack-size=8", "--option=rest.connections=2", "--stuck-request-timeout=1h"));
+        var builder = new ProcessBuilder(command).directory(restic.scratch().toFile());
+        Map<String, String> environment = builder.environment();
+        environment.clear(); // The node's environment may hold tokens and S3 credentials.
+        environment.putAll(gateway.environment());
+        environment.put("PATH", SYSTEM_PATH);
+        environment.put("RESTIC_PASSWORD", restic.password());
+        environment.put("RESTIC_CACHE_DIR", restic.scratch().resolve("cache").toString());
+        environment.put("TMPDIR", restic.scratch().toString());
+        // If this process is killed, the next progress line ends restic with SIGPIPE.
+        environment.put("RESTIC_PROGRESS_FPS", "1");
+        environment.put("GOMAXPROCS", "2");
+        environment.put("GOMEMLIMIT", "160MiB");
+        return builder.start();
+    }
+}

@@ -1,0 +1,39 @@
+package io.kvorum.restic.job;
+
+import io.kvorum.restic.BackupFailed;
+
+/**
+ * The result of a job for one volume.
+ *
+ * @param snapshot the ID of the new restic snapshot, if any
+ * @param consistency {@link #FROZEN}, {@link #HOOK}, {@link #UNUSED} or {@link #LIVE}, if there is a snapshot
+ * @param bytes the disk space that the volume uses
+ * @param error empty on success; with a snapshot, the reason why it is not of one point in time
+ */
+public record VolumeResult(
+        String volume, String snapshot, String consistency, long bytes, long freezeMillis, String error) {
+    public static final String FROZEN = "frozen";
+    public static final String HOOK = "hook";
+    public static final String UNUSED = "unused";
+    public static final String LIVE = "live";
+
+    /** Validates the fields, because a node writes them. */
+    public VolumeResult {
+        if (!snapshot.matches("([0-9a-f]{64})?")
+                || !consistency.matches("[a-z]{0,20}")
+                || bytes < 0
+                || snapshot.isEmpty() != consistency.isEmpty()) {
+            throw new IllegalArgumentException("invalid result");
+        }
+        error = BackupFailed.oneLine(error);
+    }
+
+    /** A result without a snapshot. */
+    public static VolumeResult of(String volume, String error) {
+        return new VolumeResult(volume, "", "", 0, 0, error);
+    }
+
+    public VolumeResult withError(String reason) {
+        return new VolumeResult(volume, snapshot, consistency, bytes, freezeMillis, reason);
+    }
+}

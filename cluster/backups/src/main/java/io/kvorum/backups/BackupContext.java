@@ -1,0 +1,44 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.node.NodeJobs;
+import io.kvorum.backups.node.SiteInventory;
+import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupKeys;
+import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.RepositorySetup;
+import io.kvorum.backups.restore.RestoreQueue;
+import io.kvorum.backups.state.SharedRecord;
+import io.kvorum.backups.state.TargetState;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.backups.storage.Targets;
+import io.kvorum.certificates.BackupKeyRecord;
+import java.io.IOException;
+import java.util.Map;
+
+/** The components that all backup operations of one server share. Thread-safe. */
+record BackupContext(
+        BackupSettings settings,
+        BackupServer server,
+        Targets targets,
+        SiteInventory site,
+        NodeJobs jobs,
+        RepositorySetup setup,
+        Map<String, BackupManifest> manifests) {
+    BackupKeys keys() throws IOException {
+        String token = server.password().get();
+        return new BackupKeys(token, BackupKeyRecord.obtain(server.store(), token));
+    }
+
+    BackupCatalogue open(BackupTarget target) throws IOException, InterruptedException {
+        BackupKeys keys = keys();
+        return BackupCatalogue.read(targets.open(target), keys, manifests);
+    }
+
+    SharedRecord<TargetState> state(BackupTarget target) {
+        return TargetState.in(server.store(), target);
+    }
+
+    SharedRecord<RestoreQueue> restores() {
+        return RestoreQueue.in(server.store());
+    }
+}

@@ -1,0 +1,215 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.node.LocalVolume;
+import io.kvorum.backups.state.TargetState;
+import io.kvorum.status.BackupStatus;
+import io.kvorum.status.HealthProblem;
+import io.kvorum.status.ProblemKind;
+import io.kvorum.store.StoreException;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Derives the status and metrics of backups from this server's replica, without contacting a target. Thread-safe. */
+final class BackupHealth {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupHealth.class);
+    private static final int MAX_NAMES = 5;
+    /** A site that was switched off first gets the time to catch up. */
+    private static final Duration START_GRACE = Duration.ofHours(1);
+
+    private final BackupContext context;
+    private final Optional<Duration> interval;
+    private final long startNanos = System.nanoTime();
+
+    BackupHealth(BackupContext context) {
+        this.context = context;
+        this.interval = context.settings().targets().isEmpty()
+                ? Optional.empty()
+                : context.settings()
+                        .schedule()
+                        .flatMap(times -> times.longestInterval(context.server().now()));
+    }
+
+    BackupStatus.Report report() throws IOException {
+        Map<String, TargetState> states = new LinkedHashMap<>();
+        context.settings()
+                .targets()
+                .forEach(target ->
+                        states.put(target.text(), context.state(target).peek()));
+        List<LocalVolume> volumes = context.site().volumes().stream()
+                .filter(volume -> !volume.excluded())
+                .toList();
+        List<HealthProblem> problems = new ArrayList<>();
+        Optional<Duration> maxAge = interval.filter(_ -> System.nanoTime() - startNanos > START_GRACE.toNanos())
+                .map(time -> time.multipliedBy(2).plus(START_GRACE));
+        states.forEach((target, state) -> problems.addAll(
+                problems(target, state, volumes, maxAge, context.server().now())));
+        if (!volumes.isEmpty()) {
+            pendingRestores().ifPresent(problems::add);
+        }
+        List<BackupStatus.Target> targets = states.entrySet().stream()
+                .map(each -> new BackupStatus.Target(
+                        each.getKey(),
+                        orNull(each.getValue().savedAt()),
+                        orNull(each.getValue().test().time())))
+                .toList();
+        return new BackupStatus.Report(
+                new BackupStatus(
+                        targets,
+                        volumes.stream()
+                                .map(volume -> summary(volume, states.values()))
+                                .toList()),
+                problems);
+    }
+
+    static List<HealthProblem> problems(
+            String target, TargetState state, List<LocalVolume> volumes, Optional<Duration> maxAge, Instant now) {
+        List<HealthProblem> problems = new ArrayList<>();
+        if (state.backup().failures() > 0) {
+            problems.add(ProblemKind.BACKUP_FAILED.of(
+                    target,
+                    "The last backup to %s failed: %s."
+                            .formatted(target, state.backup().error())));
+        }
+        if (state.test().failures() > 0) {
+            problems.add(ProblemKind.BACKUP_TEST_FAILED.of(
+                    target,
+                    "The restore test of the backup in %s failed: %s."
+                            .formatted(target, state.test().error())));
+        }
+        Predicate<Instant> isOld =
+                time -> maxAge.filter(age -> Duration.between(time, now).abs().compareTo(age) > 0)
+                        .isPresent();
+        List<String> overdue = new ArrayList<>(isOld.test(state.savedAt()) ? List.of("the cluster data") : List.of());
+        for (LocalVolume volume : volumes) {
+            TargetState.Copy copy = state.volumes().get(volume.volume().name());
+            if (isOld.test(copy == null ? volume.created() : copy.time())) {
+                overdue.add("%s (%s)"
+                        .formatted(
+                                volume.volume().claimKey(),
+                                copy == null
+                                        ? "none"
+                                        : Duration.between(copy.time(), now).toHours() + " h old"));
+            }
+        }
+        if (!overdue.isEmpty()) {
+            problems.add(ProblemKind.BACKUP_OVERDUE.of(
+                    target, "%s has no recent backup of %s.".formatted(target, firstOf(overdue))));
+        }
+        return problems;
+    }
+
+    private Optional<HealthProblem> pendingRestores() {
+        List<String> waiting = context.restores().peek().waiting().stream()
+                .map(request -> "%s (%s)"
+                        .formatted(
+                                request.claim(),
+                                !request.error().isEmpty()
+                                        ? request.error()
+                                        : "from %s to %s"
+                                                .formatted(
+                                                        request.source().target(),
+                                                        request.node().isEmpty()
+                                                                ? "a node that is not selected yet"
+                                                                : request.node())))
+                .toList();
+        return waiting.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ProblemKind.VOLUME_RESTORE_PENDING.of(
+                        "", "Volumes wait for their restore: %s.".formatted(firstOf(waiting))));
+    }
+
+    private static BackupStatus.Volume summary(LocalVolume volume, Collection<TargetState> states) {
+        Optional<TargetState.Copy> newest = states.stream()
+                .flatMap(state ->
+                        Stream.ofNullable(state.volumes().get(volume.volume().name())))
+                .max(Comparator.comparing(TargetState.Copy::time));
+        return new BackupStatus.Volume(
+                volume.volume().claimKey(),
+                volume.volume().name(),
+                volume.node(),
+                newest.map(TargetState.Copy::time).orElse(null),
+                newest.map(TargetState.Copy::consistency).orElse(null));
+    }
+
+    void register(PrometheusRegistry registry) {
+        gauge(
+                registry,
+                "kvorum_backup_last_success_timestamp_seconds",
+                "Time of the newest backup of the cluster data in a target; 0 if there is none.",
+                state -> state.savedAt().getEpochSecond());
+        gauge(
+                registry,
+                "kvorum_backup_failures",
+                "Number of consecutive backups to a target that failed or were incomplete.",
+                state -> state.backup().failures());
+        gauge(
+                registry,
+                "kvorum_backup_restore_test_failures",
+                "Number of consecutive restore tests of a target that failed.",
+                state -> state.test().failures());
+        GaugeWithCallback.builder()
+                .name("kvorum_backup_volume_last_success_timestamp_seconds")
+                .help("Time of a volume's newest backup in any target; 0 if there is none.")
+                .labelNames("claim", "persistentvolume")
+                .callback(gauge -> {
+                    try {
+                        report().status()
+                                .volumes()
+                                .forEach(volume -> gauge.call(
+                                        (double) Objects.requireNonNullElse(volume.time(), Instant.EPOCH)
+                                                .getEpochSecond(),
+                                        volume.claim(),
+                                        volume.name()));
+                    } catch (IOException | StoreException e) {
+                        LOG.atDebug().setCause(e).log("failed to read the backup state for the metrics");
+                    }
+                })
+                .register(registry);
+    }
+
+    private void gauge(PrometheusRegistry registry, String name, String help, ToLongFunction<TargetState> value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames("target")
+                .callback(gauge -> {
+                    try {
+                        context.settings()
+                                .targets()
+                                .forEach(target -> gauge.call(
+                                        (double) value.applyAsLong(
+                                                context.state(target).peek()),
+                                        target.text()));
+                    } catch (StoreException e) {
+                        LOG.atDebug().setCause(e).log("failed to read the backup state for the metrics");
+                    }
+                })
+                .register(registry);
+    }
+
+    private static String firstOf(List<String> items) {
+        return String.join(", ", items.stream().limit(MAX_NAMES).toList())
+                + (items.size() > MAX_NAMES ? " and %d more".formatted(items.size() - MAX_NAMES) : "");
+    }
+
+    private static @Nullable Instant orNull(Instant time) {
+        return time.equals(Instant.EPOCH) ? null : time;
+    }
+}

@@ -1,0 +1,143 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.repository.BackupKeys;
+import io.kvorum.backups.state.ClusterLock;
+import io.kvorum.backups.state.TargetState;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.Backoff;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.snapshot.schedule.CronTimes;
+import io.kvorum.store.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+
+/**
+ * Runs the backups, restore tests and token changes that are due. Every server with the target checks the shared state, and the first to
+ * get the lock does the work. So it needs no leader, and catches up after an outage.
+ */
+final class BackupSchedule implements AutoCloseable {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
+    /** Applications and the other nodes start first. */
+    private static final Duration START_DELAY = Duration.ofMinutes(2);
+
+    private static final Backoff RETRY = new Backoff(Duration.ofMinutes(5), Duration.ofHours(6));
+
+    private final BackupContext context;
+    private final ClusterLock lock;
+    private final Optional<CronTimes> times;
+    private final BackgroundTask task;
+    /** The remaining fields belong to the task, and to the operation for which it waits. */
+    private final Map<BackupTarget, Long> savedNanos = new HashMap<>();
+
+    private long startNanos;
+    private BackupKeys keys = new BackupKeys("", "");
+
+    BackupSchedule(BackupContext context, ClusterLock lock) {
+        this.context = context;
+        this.lock = lock;
+        this.times = context.settings().schedule();
+        this.task = BackgroundTask.named("backup-schedule")
+                .every(CHECK_INTERVAL)
+                .deadline(Duration.ofDays(7))
+                .expecting(BackupFailed.class, IOException.class, StoreException.class)
+                .backoff(CHECK_INTERVAL, Duration.ofMinutes(2))
+                .build(this::runDue);
+    }
+
+    void start() {
+        startNanos = System.nanoTime();
+        task.start();
+    }
+
+    static long slot(CronTimes times, Instant now) {
+        return Math.max(0, times.last(now).orElse(Instant.EPOCH).getEpochSecond());
+    }
+
+    /** A failed backup is repeated at growing intervals, and at each scheduled time. */
+    static boolean isBackupDue(TargetState state, long slot, Instant now) {
+        TargetState.Attempt last = state.backup();
+        return last.failures() == 0
+                ? slot > state.slot()
+                : last.time().getEpochSecond() < slot || last.isOlderThan(RETRY.after(last.failures()), now);
+    }
+
+    /** A failed test is repeated after the next complete backup, at growing intervals because it downloads everything. */
+    static boolean isTestDue(TargetState state, Duration interval, Instant now) {
+        TargetState.Attempt last = state.test();
+        boolean mayPassNow = last.failures() > 0
+                && state.backup().failures() == 0
+                && state.savedAt().isAfter(last.time())
+                && last.isOlderThan(Duration.ofDays(last.failures() - 1L), now);
+        return !interval.isZero()
+                && !state.savedAt().equals(Instant.EPOCH)
+                && (mayPassNow || last.isOlderThan(interval, now));
+    }
+
+    private void runDue() throws IOException, InterruptedException {
+        if (!keys.token().equals(context.server().password().get())) {
+            keys = context.keys();
+        }
+        List<String> problems = new ArrayList<>();
+        for (BackupTarget target : context.settings().targets()) {
+            var operations = new BackupOperations(context, target, _ -> {});
+            runIf(
+                    target,
+                    state -> !state.mark().isEmpty() && !state.mark().equals(keys.mark()),
+                    () -> problems.addAll(operations.replaceToken().problems()));
+            if (times.isPresent()
+                    && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {
+                runIf(
+                        target,
+                        state -> isBackupDue(state, slot(times.get(), now()), now()) || isFromTheFuture(target, state),
+                        () -> {
+                            savedNanos.put(target, System.nanoTime());
+                            return operations.save("scheduled-" + now().getEpochSecond(), slot(times.get(), now()));
+                        });
+            }
+            Duration interval = context.server().snapshots().restoreTestInterval();
+            if (hasRunFor(Duration.ofMinutes(10)) || hasRunFor(interval)) {
+                runIf(target, state -> isTestDue(state, interval, now()), () -> operations.verify(""));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new BackupFailed("the new token does not open the backups yet: " + problems.getFirst());
+        }
+    }
+
+    /** After a clock correction, one backup resets the schedule. Servers whose clocks disagree must not repeat that forever. */
+    private boolean isFromTheFuture(BackupTarget target, TargetState state) {
+        Long last = savedNanos.get(target);
+        return state.slot() > now().plus(Duration.ofHours(1)).getEpochSecond()
+                && (last == null
+                        || System.nanoTime() - last > Duration.ofHours(12).toNanos());
+    }
+
+    private void runIf(BackupTarget target, Predicate<TargetState> isDue, Callable<Object> operation)
+            throws InterruptedException {
+        if (lock.isIdle() && isDue.test(context.state(target).peek())) {
+            lock.call(_ -> {}, () -> isDue.test(context.state(target).read()) ? operation.call() : target);
+        }
+    }
+
+    private boolean hasRunFor(Duration time) {
+        return System.nanoTime() - startNanos > time.toNanos();
+    }
+
+    private Instant now() {
+        return context.server().now();
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

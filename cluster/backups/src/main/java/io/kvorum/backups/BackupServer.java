@@ -1,0 +1,58 @@
+package io.kvorum.backups;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.restic.ServerCall;
+import io.kvorum.snapshot.PointInTimeContent;
+import io.kvorum.snapshots.SnapshotSettings;
+import io.kvorum.status.workload.ObjectSource;
+import io.kvorum.store.Store;
+import io.kvorum.supervisor.ClusterApi;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a server that backups use.
+ *
+ * @param urls the addresses at which a node may reach it
+ * @param content null if the datastore is external
+ * @param password the server token's current password
+ * @param client an in-process client for the node proxy
+ * @param tls authenticates to other servers
+ */
+public record BackupServer(
+        String name,
+        List<String> urls,
+        Path programs,
+        SnapshotSettings snapshots,
+        Store store,
+        @Nullable Supplier<PointInTimeContent> content,
+        Supplier<String> password,
+        ClusterApi api,
+        ObjectSource objects,
+        Supplier<KubernetesClient> client,
+        Supplier<List<String>> otherServers,
+        Supplier<SSLContext> tls,
+        InstantSource clock) {
+    String clusterId() throws IOException {
+        return api.find("/api/v1/namespaces/kube-system?resourceVersion=0")
+                .map(namespace -> namespace.at("/metadata/uid").asString())
+                .orElseThrow(() -> new IOException("the cluster is not ready yet"));
+    }
+
+    List<ServerCall> callsToOthers(String path) {
+        return otherServers.get().stream()
+                .map(server -> new ServerCall(server + path, tls.get().getSocketFactory()))
+                .toList();
+    }
+
+    Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,86 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupKeys;
+import io.kvorum.backups.repository.ClusterRepository;
+import io.kvorum.backups.restore.RestoreRequest;
+import io.kvorum.backups.restore.SitePlan;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.backups.storage.BandwidthLimit;
+import io.kvorum.backups.storage.Targets;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.snapshots.S3Options;
+import io.kvorum.snapshots.restore.BundleContent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A target that a command reads with only the token, while no server runs. Not thread-safe. */
+public final class OfflineTarget implements AutoCloseable {
+    private final BackupCatalogue catalogue;
+
+    public OfflineTarget(BackupTarget target, String token, S3Options s3, Targets.Host host)
+            throws IOException, InterruptedException {
+        var targets = new Targets(host, List.of(target), new BandwidthLimit(0), () -> s3, _ -> List.of());
+        var keys = new BackupKeys(ServerToken.parse(token).password(), "");
+        this.catalogue = BackupCatalogue.read(targets.open(target), keys, new HashMap<>());
+    }
+
+    /** Returns the result of {@code k3s backup list}, for one name or else for all. */
+    public ObjectNode list(String name) {
+        List<ObjectNode> backups = catalogue.backups().reversed().stream()
+                .filter(each -> name.isEmpty() || each.name().equals(name))
+                .map(each -> each.describe(catalogue.target().target()))
+                .toList();
+        return BackupEndpoint.result(
+                "backups",
+                backups,
+                backups.isEmpty() && !name.isEmpty()
+                        ? List.of("there is no backup named " + name)
+                        : catalogue.problems());
+    }
+
+    /** See {@link SitePlan#of}. */
+    public SitePlan plan(String name, Map<String, String> nodes, boolean replaces) {
+        if (name.isEmpty() && !catalogue.problems().isEmpty()) {
+            throw new BackupFailed("the newest backup is unknown, so name one from k3s backup list: "
+                    + catalogue.problems().getFirst());
+        }
+        return SitePlan.of(catalogue.target().target(), catalogue.backups(), name, nodes, replaces);
+    }
+
+    public static ObjectNode describe(SitePlan plan) {
+        return BackupEndpoint.result(
+                        "restores",
+                        plan.requests().stream().map(RestoreRequest::describe).toList(),
+                        plan.missing().stream()
+                                .map("no backup has data of %s, so its pods wait for its node"::formatted)
+                                .toList())
+                .put("backup", plan.backup().name());
+    }
+
+    /** The files from which a cluster is reset. The snapshot exists until the target is closed. */
+    public record Download(Path snapshot, BundleContent content) {}
+
+    public Download download(SitePlan plan) throws IOException, InterruptedException {
+        Path directory = catalogue.extract(plan.backup());
+        BundleContent content = BundleContent.parse(Files.readAllBytes(directory.resolve(ClusterRepository.BUNDLE)));
+        Path snapshot = directory.resolve("restore.db");
+        plan.writeSnapshot(
+                directory.resolve(ClusterRepository.SNAPSHOT),
+                snapshot,
+                content.token(),
+                catalogue.keys().token());
+        return new Download(snapshot, new BundleContent(catalogue.keys().token(), content.files()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        catalogue.close();
+    }
+}

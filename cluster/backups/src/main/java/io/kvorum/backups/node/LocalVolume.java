@@ -1,0 +1,85 @@
+package io.kvorum.backups.node;
+
+import io.kvorum.model.Quantity;
+import io.kvorum.restic.job.NodeJob;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A PersistentVolume of the local-path provisioner. It is part of the manifest's format.
+ *
+ * @param object the PersistentVolume as JSON, without the fields that the API server sets
+ * @param excluded true if its claim opts out of backups
+ */
+public record LocalVolume(
+        NodeJob.Volume volume,
+        String node,
+        String object,
+        Map<String, String> claimLabels,
+        boolean excluded,
+        Instant created) {
+    public static final String NODE = "local.path.provisioner/selected-node";
+    public static final String HOST_NAME = "kubernetes.io/hostname";
+
+    /** Returns empty for another provisioner's volume, and for one that is about to be deleted. */
+    public static Optional<LocalVolume> of(JsonNode object) {
+        JsonNode metadata = object.path("metadata");
+        JsonNode spec = object.path("spec");
+        String path =
+                spec.path(spec.has("local") ? "local" : "hostPath").path("path").asString("");
+        boolean isDiscarded = object.at("/status/phase").asString("").equals("Released")
+                && spec.path("persistentVolumeReclaimPolicy").asString("").equals("Delete");
+        if (path.isEmpty()
+                || isDiscarded
+                || !metadata.path("annotations")
+                        .path("pv.kubernetes.io/provisioned-by")
+                        .asString("")
+                        .equals("rancher.io/local-path")) {
+            return Optional.empty();
+        }
+        var volume = new NodeJob.Volume(
+                metadata.path("name").asString(),
+                spec.at("/claimRef/namespace").asString(""),
+                spec.at("/claimRef/name").asString(""),
+                path,
+                spec.path("nodeAffinity").findValue("values") == null,
+                Quantity.parse(spec.at("/capacity/storage").asString("0"))
+                        .amount()
+                        .longValue());
+        String node = metadata.path("annotations")
+                .path(NODE)
+                .asString(spec.path("nodeAffinity").findPath("values").path(0).asString(""));
+        Instant created = metadata.path("creationTimestamp")
+                .stringValueOpt()
+                .map(Instant::parse)
+                .orElse(Instant.EPOCH);
+        return Optional.of(new LocalVolume(
+                volume, node, forCreation(object, "PersistentVolume").toString(), Map.of(), false, created));
+    }
+
+    /** Returns a copy of an object of the core API group that can be created again. */
+    public static ObjectNode forCreation(JsonNode object, String kind) {
+        ObjectNode copy = ((ObjectNode) object.deepCopy())
+                .retain("metadata", "spec")
+                .put("apiVersion", "v1")
+                .put("kind", kind);
+        copy.withObjectProperty("metadata").retain("name", "namespace", "labels", "annotations");
+        return copy;
+    }
+
+    public ObjectNode json() {
+        return (ObjectNode) JsonMapper.shared().readTree(object);
+    }
+
+    public LocalVolume withClaim(Map<String, String> labels, boolean isExcluded) {
+        return new LocalVolume(volume, node, object, labels, isExcluded, created);
+    }
+
+    public LocalVolume on(String other) {
+        return new LocalVolume(volume, other, object, claimLabels, excluded, created);
+    }
+}

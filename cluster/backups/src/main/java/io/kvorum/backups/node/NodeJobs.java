@@ -1,0 +1,179 @@
+package io.kvorum.backups.node;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.http.Exchange;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.FileEndpoint;
+import io.kvorum.restic.RepositoryFiles;
+import io.kvorum.restic.ServerCall;
+import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
+import io.kvorum.supervisor.RequestRejected;
+import io.kvorum.supervisor.Route;
+import io.kvorum.supervisor.SupervisorCaller;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs jobs on nodes, and gives each node access to its job's repositories while the job lasts. Thread-safe. */
+public final class NodeJobs {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(90);
+    /** restic uses three connections. The limit keeps one node from taking all threads of a target. */
+    private static final int MAX_REQUESTS = 6;
+
+    /** A job's volume and its repository, which is null if the node needs no data. */
+    public record Assignment(NodeJob.Item item, @Nullable RepositoryFiles repository) {}
+
+    private record Grant(
+            String node,
+            NodeJob job,
+            Map<String, NodeAccess> repositories,
+            Semaphore requests,
+            BlockingQueue<List<VolumeResult>> results) {}
+
+    private final UnaryOperator<String> kubelets;
+    private final String serverUrls;
+    private final Duration timeout;
+    private final Map<String, Grant> grants = new ConcurrentHashMap<>();
+
+    /**
+     * @param kubelets posts to a path of the node proxy, and returns the response
+     * @param serverUrls the addresses at which a node may reach this server
+     */
+    public NodeJobs(UnaryOperator<String> kubelets, List<String> serverUrls, Duration timeout) {
+        this.kubelets = kubelets;
+        this.serverUrls = String.join(",", serverUrls);
+        this.timeout = timeout;
+    }
+
+    public Route route() {
+        return new Route(NodeJob.PATH, List.of("GET", "PUT"), Route.Access.NODES, this::serve);
+    }
+
+    /** Returns a repository for this server's own node. */
+    public Optional<RepositoryFiles> repository(String job, String volume) {
+        return Optional.ofNullable(grants.get(job))
+                .map(grant -> grant.repositories().get(volume));
+    }
+
+    /** Returns one result for each assignment, in their order, also if the node fails. */
+    public List<VolumeResult> run(
+            String node, NodeJob.Kind kind, List<Assignment> assignments, Consumer<String> progress)
+            throws InterruptedException {
+        Map<String, NodeAccess> repositories = new HashMap<>();
+        for (Assignment each : assignments) {
+            Optional.ofNullable(each.repository())
+                    .ifPresent(files -> repositories.put(
+                            each.item().volume().name(), new NodeAccess(files, kind == NodeJob.Kind.BACKUP)));
+        }
+        var job = new NodeJob(kind, assignments.stream().map(Assignment::item).toList());
+        var grant = new Grant(node, job, repositories, new Semaphore(MAX_REQUESTS), new ArrayBlockingQueue<>(1));
+        Stream<String> names = job.items().stream().map(item -> item.volume().name());
+        String id = UUID.randomUUID().toString();
+        grants.put(id, grant);
+        try {
+            List<VolumeResult> results = assignments.isEmpty() ? List.of() : await(id, grant, progress);
+            return names.map(name -> results.stream()
+                            .filter(each -> name.equals(each.volume()))
+                            .findFirst()
+                            .orElse(VolumeResult.of(name, "the node reported no result")))
+                    .toList();
+        } catch (BackupFailed e) {
+            return names.map(name -> VolumeResult.of(name, "node %s: %s".formatted(node, e.getMessage())))
+                    .toList();
+        } finally {
+            grants.remove(id);
+            repositories.values().forEach(NodeAccess::revoke);
+        }
+    }
+
+    private List<VolumeResult> await(String id, Grant grant, Consumer<String> progress) throws InterruptedException {
+        String path = "/api/v1/nodes/%s/proxy/backup?job=%s&backup=%b&server=%s"
+                .formatted(
+                        grant.node(),
+                        id,
+                        grant.job().kind() == NodeJob.Kind.BACKUP,
+                        URLEncoder.encode(serverUrls, StandardCharsets.UTF_8));
+        long start = System.nanoTime();
+        long lastResponse = start;
+        while (System.nanoTime() - start < timeout.toNanos()) {
+            try {
+                report(JsonMapper.shared().readTree(kubelets.apply(path)), progress);
+                lastResponse = System.nanoTime();
+            } catch (KubernetesClientException | JacksonException e) {
+                if (e instanceof KubernetesClientException rejected && rejected.getCode() == 404) {
+                    throw new BackupFailed("it was deleted, or runs an earlier release", e);
+                }
+                if (System.nanoTime() - lastResponse > SILENCE_LIMIT.toNanos()) {
+                    throw new BackupFailed("its kubelet does not respond", e);
+                }
+            }
+            List<VolumeResult> results = grant.results().poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            if (results != null) {
+                return results;
+            }
+        }
+        throw new BackupFailed("it did not finish within --backup-timeout");
+    }
+
+    private static void report(JsonNode response, Consumer<String> progress) {
+        String error = response.path("error").asString("");
+        if (!error.isEmpty()) {
+            throw new BackupFailed(error);
+        }
+        progress.accept(response.path("progress").asString(""));
+    }
+
+    private void serve(SupervisorCaller caller, Exchange exchange) throws IOException {
+        Grant grant = exchange.query()
+                .first("job")
+                .map(grants::get)
+                .filter(each -> each.node().equals(caller.nodeName()))
+                .orElseThrow(() -> new RequestRejected(403, "this node has no such backup job"));
+        if (!grant.requests().tryAcquire()) {
+            throw new RequestRejected(429, "too many requests for one backup job");
+        }
+        try {
+            Optional<String> volume = exchange.query().first("volume");
+            if (volume.isPresent()) {
+                new FileEndpoint(
+                                volume.map(grant.repositories()::get)
+                                        .orElseThrow(
+                                                () -> new RequestRejected(
+                                                        403,
+                                                        "the volume's data is not in the target, or the server that stores it is down")))
+                        .handle(exchange);
+            } else if (exchange.method().equals("GET")) {
+                ServerCall.respond(exchange, grant.job());
+            } else {
+                ServerCall.respond(
+                        exchange,
+                        grant.results()
+                                .offer(List.of(JsonMapper.shared().readValue(exchange.body(), VolumeResult[].class))));
+            }
+        } catch (JacksonException _) {
+            throw new RequestRejected(400, "the results are invalid");
+        } finally {
+            grant.requests().release();
+        }
+    }
+}

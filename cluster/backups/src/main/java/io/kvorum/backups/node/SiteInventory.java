@@ -1,0 +1,125 @@
+package io.kvorum.backups.node;
+
+import io.kvorum.status.workload.ObjectSource;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Lists the nodes and local-path volumes from this server's watch cache. Thread-safe. */
+public final class SiteInventory {
+    /** A tenant writes the labels, and they must not fill the manifest. */
+    private static final int MAX_LABEL_CHARS = 1000;
+
+    /** @param acceptsPods false if the node is cordoned or tainted */
+    public record SiteNode(String name, String hostName, boolean isReady, boolean acceptsPods) {}
+
+    private record Claim(String key, Map<String, String> labels, boolean isExcluded) {}
+
+    private final Callable<List<Optional<LocalVolume>>> volumes;
+    private final Callable<List<Claim>> claims;
+    private final Callable<List<SiteNode>> nodes;
+
+    public SiteInventory(ObjectSource objects) {
+        this.volumes = objects.summaries("", "persistentvolumes", "", LocalVolume::of);
+        this.claims = objects.summaries("", "persistentvolumeclaims", "", SiteInventory::claim);
+        this.nodes = objects.summaries("", "nodes", "", SiteInventory::readNode);
+    }
+
+    /** Returns the volumes, sorted by claim. */
+    public List<LocalVolume> volumes() throws IOException {
+        List<LocalVolume> local =
+                list(volumes).stream().flatMap(Optional::stream).toList();
+        Map<String, Claim> byKey = local.isEmpty()
+                ? Map.of()
+                : list(claims).stream().collect(Collectors.toMap(Claim::key, Function.identity()));
+        return local.stream()
+                .map(volume -> Optional.ofNullable(byKey.get(volume.volume().claimKey()))
+                        .map(claim -> volume.withClaim(claim.labels(), claim.isExcluded()))
+                        .orElse(volume))
+                .sorted(Comparator.comparing(volume -> volume.volume().claimKey()))
+                .toList();
+    }
+
+    public List<SiteNode> nodes() throws IOException {
+        return list(nodes);
+    }
+
+    public Optional<SiteNode> node(String name) throws IOException {
+        return nodes().stream().filter(node -> node.name().equals(name)).findFirst();
+    }
+
+    public boolean isReady(String name) throws IOException {
+        return node(name).filter(SiteNode::isReady).isPresent();
+    }
+
+    /** Selects the Ready node that has the fewest volumes, and prefers one that accepts pods. */
+    public Optional<String> leastUsedNode(Collection<String> alsoUsed) throws IOException {
+        List<String> used = Stream.concat(volumes().stream().map(LocalVolume::node), alsoUsed.stream())
+                .toList();
+        return nodes().stream()
+                .filter(SiteNode::isReady)
+                .min(Comparator.comparing((SiteNode node) -> !node.acceptsPods())
+                        .thenComparingInt(node -> Collections.frequency(used, node.name()))
+                        .thenComparing(SiteNode::name))
+                .map(SiteNode::name);
+    }
+
+    private static Claim claim(JsonNode claim) {
+        JsonNode metadata = claim.path("metadata");
+        Map<String, String> labels = new TreeMap<>();
+        metadata.path("labels").forEachEntry((key, value) -> labels.put(key, value.asString("")));
+        boolean isEphemeral = metadata.path("ownerReferences")
+                .valueStream()
+                .anyMatch(owner -> owner.path("kind").asString("").equals("Pod")
+                        && metadata.path("name")
+                                .asString()
+                                .startsWith(owner.path("name").asString("") + "-"));
+        return new Claim(
+                metadata.path("namespace").asString() + "/"
+                        + metadata.path("name").asString(),
+                labels.toString().length() > MAX_LABEL_CHARS ? Map.of() : labels,
+                isEphemeral
+                        || "true".equals(labels.get("velero.io/exclude-from-backup"))
+                        || metadata.path("annotations")
+                                .path("kvorum.io/backup")
+                                .asString("")
+                                .equals("false"));
+    }
+
+    private static SiteNode readNode(JsonNode node) {
+        String name = node.at("/metadata/name").asString();
+        return new SiteNode(
+                name,
+                node.at("/metadata/labels").path(LocalVolume.HOST_NAME).asString(name),
+                node.at("/status/conditions")
+                        .valueStream()
+                        .anyMatch(each -> each.path("type").asString("").equals("Ready")
+                                && each.path("status").asString("").equals("True")),
+                !node.at("/spec/unschedulable").asBoolean(false)
+                        && node.at("/spec/taints")
+                                .valueStream()
+                                .noneMatch(taint ->
+                                        taint.path("effect").asString("").startsWith("No")));
+    }
+
+    private static <T> List<T> list(Callable<List<T>> source) throws IOException {
+        try {
+            return source.call();
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new IOException("failed to list the nodes and volumes: " + e.getMessage(), e);
+        }
+    }
+}

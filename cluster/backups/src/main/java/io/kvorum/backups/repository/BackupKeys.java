@@ -1,0 +1,58 @@
+package io.kvorum.backups.repository;
+
+import io.kvorum.model.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.stream.IntStream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The secrets that open a target.
+ *
+ * @param token the password of the server token
+ * @param key the cluster's backup key; empty where only the token is known
+ */
+public record BackupKeys(String token, String key) {
+    /** Identifies this pair of secrets without revealing them. */
+    public String mark() {
+        return "token-" + derive("token " + token).substring(0, 16);
+    }
+
+    /** Returns the prefix of the names of one cluster's volume repositories. */
+    public static String repositoryPrefix(String cluster) {
+        return "volumes/" + Sha256.hex(cluster).substring(0, 12) + "-";
+    }
+
+    /** A volume gets a new repository on another node, so that its former node cannot read new data, and after damage. */
+    public String repository(String cluster, String node, String volume, Collection<String> damaged) {
+        return IntStream.rangeClosed(0, damaged.size())
+                .mapToObj(generation -> repositoryPrefix(cluster)
+                        + derive("name " + node + " " + volume + " " + generation)
+                                .substring(0, 20))
+                .filter(name -> !damaged.contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public String password(String repository) {
+        return derive("password " + repository);
+    }
+
+    private String derive(String purpose) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+            return HexFormat.of().formatHex(mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java runtime has HMAC-SHA256", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "backup keys";
+    }
+}

@@ -1,0 +1,65 @@
+package io.kvorum.backups.repository;
+
+import io.kvorum.backups.storage.BackupTarget;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The description of one backup, stored as {@code manifest.json}. A backup exists once this is written. Later releases read it, so
+ * components may be added but not changed.
+ *
+ * @param cluster the UID of the namespace kube-system
+ * @param sequence orders the backups of a target regardless of clocks
+ * @param slot the scheduled time in epoch seconds, or {@link #ON_DEMAND}
+ * @param datastore false if the datastore is external, and so has no snapshot
+ */
+public record BackupManifest(
+        int format,
+        String name,
+        String cluster,
+        long sequence,
+        Instant time,
+        long slot,
+        boolean datastore,
+        List<SavedVolume> volumes) {
+    public static final int FORMAT = 1;
+    public static final long ON_DEMAND = -1;
+
+    public Optional<SavedVolume> volume(String volume) {
+        return volumes.stream().filter(each -> each.name().equals(volume)).findFirst();
+    }
+
+    public BackupManifest withVolumes(List<SavedVolume> saved) {
+        return new BackupManifest(format, name, cluster, sequence, time, slot, datastore, saved);
+    }
+
+    /** Returns the output of {@code k3s backup list}, which has no passwords. */
+    public ObjectNode describe(BackupTarget target) {
+        ObjectNode json = JsonMapper.shared()
+                .createObjectNode()
+                .put("name", name)
+                .put("target", target.text())
+                .put("cluster", cluster)
+                .put("time", time.toString())
+                .put("datastore", datastore);
+        ArrayNode list = json.putArray("volumes");
+        volumes.stream()
+                .filter(each -> !each.source().excluded())
+                .forEach(each -> list.addObject()
+                        .put("claim", each.claim())
+                        .put("volume", each.name())
+                        .put("node", each.source().node())
+                        .put("time", each.time().toString())
+                        .put("consistency", each.result().consistency())
+                        .put("bytes", each.result().bytes())
+                        .put("freezeMillis", each.result().freezeMillis())
+                        .put("repository", each.repository())
+                        .put("snapshot", each.result().snapshot())
+                        .put("error", each.result().error()));
+        return json;
+    }
+}

@@ -1,0 +1,124 @@
+package io.kvorum.backups.repository;
+
+import io.kvorum.backups.storage.Location;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.RepositoryFiles;
+import io.kvorum.restic.Restic;
+import io.kvorum.restic.ResticFailed;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Deletes backups, and then the data that no manifest names. The next run completes an interrupted one. No backup may run meanwhile. Not
+ * thread-safe.
+ */
+public final class BackupPruner {
+    private final BackupCatalogue catalogue;
+    private final Consumer<String> progress;
+    private final List<String> problems = new ArrayList<>();
+
+    private interface Prune {
+        void run(String... arguments) throws IOException, InterruptedException;
+    }
+
+    public BackupPruner(BackupCatalogue catalogue, Consumer<String> progress) {
+        this.catalogue = catalogue;
+        this.progress = progress;
+    }
+
+    /**
+     * @param isThorough true to also prune the repositories that lose no backup, which discards interrupted uploads
+     * @return the problems
+     */
+    public List<String> delete(List<BackupManifest> expired, String cluster, boolean isThorough)
+            throws IOException, InterruptedException {
+        for (BackupManifest backup : expired) {
+            progress.accept("deleting " + backup.name());
+            catalogue.forget(backup);
+        }
+        Map<String, List<SavedVolume>> kept = byRepository(catalogue.backups());
+        Map<String, List<SavedVolume>> dropped = byRepository(expired);
+        problems.addAll(catalogue.problems());
+        for (Location location : catalogue.target().locations()) {
+            // A manifest that is unreadable or lost may name any data.
+            if (!catalogue.isComplete(location)
+                    || !location.problem().isEmpty()
+                    || !location.has(ClusterRepository.NAME + "/config")) {
+                continue;
+            }
+            for (String directory : location.files().directories("volumes")) {
+                String repository = "volumes/" + directory;
+                if (repository.startsWith(BackupKeys.repositoryPrefix(cluster)) || dropped.containsKey(repository)) {
+                    clean(
+                            location,
+                            repository,
+                            kept.getOrDefault(repository, List.of()),
+                            dropped.getOrDefault(repository, List.of()),
+                            isThorough);
+                }
+            }
+            if (isThorough || !expired.isEmpty()) {
+                prune(
+                        ClusterRepository.NAME,
+                        arguments -> catalogue.repository(location).run(UnaryOperator.identity(), arguments));
+            }
+        }
+        return problems;
+    }
+
+    private void clean(
+            Location location, String repository, List<SavedVolume> kept, List<SavedVolume> dropped, boolean isThorough)
+            throws IOException, InterruptedException {
+        RepositoryFiles files = location.repository(repository);
+        if (kept.isEmpty()) {
+            RepositorySetup.delete(files);
+            return;
+        }
+        boolean losesBackup = false;
+        for (RepositoryFiles.Entry snapshot : files.list("snapshots")) {
+            Predicate<SavedVolume> names = volume -> volume.result().snapshot().equals(snapshot.name());
+            if (kept.stream().noneMatch(names)) {
+                files.delete("snapshots/" + snapshot.name());
+                losesBackup |= dropped.stream().anyMatch(names);
+            }
+        }
+        if ((losesBackup || isThorough) && files.size("config").isPresent()) {
+            Restic restic = catalogue
+                    .target()
+                    .restic(location, repository, kept.getFirst().password());
+            prune(
+                    kept.getFirst().claim(),
+                    arguments -> restic.command(arguments).run());
+        }
+    }
+
+    private void prune(String subject, Prune prune) throws IOException, InterruptedException {
+        progress.accept("pruning " + subject);
+        try {
+            try {
+                prune.run("prune", "--max-unused=10%");
+            } catch (BackupFailed _) { // A full target has no room for repacking.
+                prune.run("prune", "--max-repack-size=0");
+            }
+        } catch (ResticFailed | BackupFailed e) {
+            if (e instanceof ResticFailed failure && failure.exitCode() == ResticFailed.LOCKED) {
+                progress.accept("the repository of %s is locked, and will be pruned later".formatted(subject));
+            } else {
+                problems.add("failed to prune %s: %s".formatted(subject, e.getMessage()));
+            }
+        }
+    }
+
+    private static Map<String, List<SavedVolume>> byRepository(List<BackupManifest> backups) {
+        return backups.stream()
+                .flatMap(each -> each.volumes().stream())
+                .filter(each -> !each.source().excluded())
+                .collect(Collectors.groupingBy(SavedVolume::repository));
+    }
+}

@@ -1,0 +1,76 @@
+package io.kvorum.backups.repository;
+
+import io.kvorum.backups.storage.Location;
+import io.kvorum.restic.ResticFailed;
+import io.kvorum.snapshot.bbolt.SnapshotDamaged;
+import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Reads, decrypts and checks all data in the repositories of one backup. Not thread-safe. */
+public final class BackupVerifier {
+    /** @param damaged the volume repositories that must not get further backups, which would reuse their damaged data */
+    public record Report(List<String> problems, List<String> damaged) {}
+
+    private final BackupCatalogue catalogue;
+    private final Consumer<String> progress;
+    private final Report report = new Report(new ArrayList<>(), new ArrayList<>());
+
+    public BackupVerifier(BackupCatalogue catalogue, Consumer<String> progress) {
+        this.catalogue = catalogue;
+        this.progress = progress;
+    }
+
+    public Report verify(BackupManifest backup) throws IOException, InterruptedException {
+        report.problems().addAll(catalogue.problems());
+        progress.accept("verifying the cluster data of " + backup.name());
+        try {
+            for (BackupCatalogue.Copy copy : catalogue.copiesOf(backup)) {
+                copy.repository().run(UnaryOperator.identity(), "check", "--read-data", "--no-lock");
+            }
+            if (backup.datastore()) {
+                var _ = SnapshotCatalogue.inspect(catalogue.extract(backup).resolve(ClusterRepository.SNAPSHOT));
+            }
+        } catch (ResticFailed | SnapshotDamaged e) {
+            report.problems().add("the cluster data is damaged: " + e.getMessage());
+        }
+        for (SavedVolume volume : backup.volumes()) {
+            if (!volume.source().excluded()) {
+                verify(volume, backup);
+            }
+        }
+        return report;
+    }
+
+    private void verify(SavedVolume volume, BackupManifest backup) throws IOException, InterruptedException {
+        // If this backup lacks the volume, a restore would use an earlier one.
+        SavedVolume saved = volume.hasData()
+                ? volume
+                : BackupRetention.newestWith(catalogue.backupsOf(backup.cluster()), volume.name(), SavedVolume::hasData)
+                        .flatMap(other -> other.volume(volume.name()))
+                        .orElse(volume);
+        Optional<Location> location = catalogue.locate(saved);
+        if (location.isEmpty()) {
+            report.problems()
+                    .add("%s has no data in the target, or the server that stores it is down".formatted(saved.claim()));
+            return;
+        }
+        try {
+            catalogue
+                    .target()
+                    .restic(location.get(), saved.repository(), saved.password())
+                    .command("check", "--read-data", "--no-lock")
+                    .checking(() -> progress.accept("verifying " + saved.claim()))
+                    .run();
+        } catch (ResticFailed e) {
+            report.problems().add("%s failed the check: %s".formatted(saved.claim(), e.getMessage()));
+            if (e.isAboutRepository()) {
+                report.damaged().add(saved.repository());
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.kvorum.backups.repository;
+
+import io.kvorum.backups.storage.Location;
+import io.kvorum.backups.storage.OpenTarget;
+import io.kvorum.model.Sha256;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.RepositoryFiles;
+import io.kvorum.restic.Restic;
+import io.kvorum.restic.ResticCommand;
+import io.kvorum.restic.ResticFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The repository {@code cluster} of one location, with one snapshot for each backup. It has two restic keys: the token, for restores,
+ * and the cluster's backup key, with which a server replaces the other after a token rotation. Thread-safe.
+ */
+public record ClusterRepository(OpenTarget target, Location location, BackupKeys keys) {
+    public static final String NAME = "cluster";
+    /** The directory of a backup's files, in the scratch directory and in the snapshot. */
+    public static final String CONTENT = "site";
+
+    public static final String SNAPSHOT = "snapshot.db";
+    public static final String BUNDLE = "bundle.json";
+
+    private static final String MANIFEST = "manifest.json";
+    private static final int MAX_MANIFEST_CHARS = 8 << 20;
+
+    /** Creates the repository if needed, and makes the current token the only one that opens it. */
+    public void prepare(RepositorySetup setup) throws IOException, InterruptedException {
+        setup.prepare(restic(keys.key()));
+        Map<String, String> marks = tokenKeys();
+        if (!marks.containsValue(keys.mark())) {
+            try {
+                addKey(keys.key(), keys.token(), keys.mark());
+            } catch (ResticFailed e) {
+                if (e.exitCode() != ResticFailed.WRONG_PASSWORD) {
+                    throw e;
+                }
+                // Another cluster has created it, or this one before a restore.
+                run(
+                        command -> command.withInput(keys.key()),
+                        "key",
+                        "add",
+                        "--new-password-file=/dev/stdin",
+                        "--user=cluster");
+                addKey(keys.key(), keys.token(), keys.mark());
+            }
+        }
+        for (Map.Entry<String, String> key : marks.entrySet()) {
+            if (!key.getValue().equals(keys.mark())) {
+                files().delete("keys/" + key.getKey());
+            }
+        }
+    }
+
+    /** Saves the directory {@link #CONTENT} with this manifest, and returns the ID of the snapshot. */
+    String save(BackupManifest manifest) throws IOException, InterruptedException {
+        String text = JsonMapper.shared().writeValueAsString(manifest);
+        if (text.length() > MAX_MANIFEST_CHARS) {
+            throw new BackupFailed("the cluster has too many volumes for one backup");
+        }
+        Files.writeString(target.scratch().resolve(CONTENT).resolve(MANIFEST), text + "\n");
+        return lastMessage("backup", CONTENT, "--quiet", "--force", "--tag=" + manifest.name())
+                .path("snapshot_id")
+                .asString();
+    }
+
+    BackupManifest read(String snapshot) throws IOException, InterruptedException {
+        JsonNode json = lastMessage("dump", snapshot, "/" + CONTENT + "/" + MANIFEST, "--no-lock");
+        if (json.path("format").asInt(0) != BackupManifest.FORMAT) {
+            throw new IOException("a later release has written it");
+        }
+        return JsonMapper.shared().treeToValue(json, BackupManifest.class);
+    }
+
+    /** Downloads a backup's files, and returns their directory. */
+    Path extract(String snapshot) throws IOException, InterruptedException {
+        run(UnaryOperator.identity(), "restore", snapshot, "--target=.", "--no-lock");
+        return target.scratch().resolve(CONTENT);
+    }
+
+    RepositoryFiles files() {
+        return location.repository(NAME);
+    }
+
+    /** Runs restic with the token, or with the backup key if the token was rotated since the last backup. */
+    void run(UnaryOperator<ResticCommand> options, String... arguments) throws IOException, InterruptedException {
+        Stream<String> hint = tokenKeys().keySet().stream().limit(1).map(id -> "--key-hint=" + id);
+        String[] all = Stream.concat(Stream.of(arguments), hint).toArray(String[]::new);
+        for (String password : keys.key().isEmpty() ? List.of(keys.token()) : List.of(keys.token(), keys.key())) {
+            try {
+                options.apply(restic(password).command(all)).run();
+                return;
+            } catch (ResticFailed e) {
+                if (e.exitCode() != ResticFailed.WRONG_PASSWORD) {
+                    throw e;
+                }
+            }
+        }
+        throw new BackupFailed(
+                "the token does not open the backups in %s; they need the token that their cluster had when it last reached this target"
+                        .formatted(target.target()));
+    }
+
+    private JsonNode lastMessage(String... arguments) throws IOException, InterruptedException {
+        var last = new AtomicReference<JsonNode>();
+        run(command -> command.onMessage(last::set), arguments);
+        return Optional.ofNullable(last.get()).orElseThrow(() -> new IOException("restic printed no result"));
+    }
+
+    private void addKey(String known, String added, String user) throws IOException, InterruptedException {
+        restic(known)
+                .command("key", "add", "--new-password-file=/dev/stdin", "--user=" + user)
+                .withInput(added)
+                .run();
+    }
+
+    /** Returns the {@link BackupKeys#mark} of each key for a token, by its ID. A key's user name is not encrypted. */
+    private Map<String, String> tokenKeys() throws IOException {
+        Map<String, String> marks = new TreeMap<>();
+        for (RepositoryFiles.Entry key : files().list("keys")) {
+            files().read("keys/" + key.name(), new RepositoryFiles.Span(0, 4096), (length, content) -> {
+                byte[] bytes = content.readNBytes((int) length);
+                if (Sha256.hex(bytes).equals(key.name())) {
+                    marks.put(
+                            key.name(),
+                            JsonMapper.shared().readTree(bytes).path("username").asString(""));
+                }
+            });
+        }
+        marks.values().removeIf(user -> !user.startsWith("token-"));
+        return marks;
+    }
+
+    private Restic restic(String password) {
+        return target.restic(location, NAME, password);
+    }
+}

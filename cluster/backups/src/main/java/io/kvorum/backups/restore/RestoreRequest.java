@@ -1,0 +1,125 @@
+package io.kvorum.backups.restore;
+
+import io.kvorum.backups.node.LocalVolume;
+import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.SavedVolume;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.restic.job.NodeJob;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The restore of one volume. It stays in the datastore until it is done, so that any server can continue it.
+ *
+ * @param destination the volume that gets the data, on the node that it had before
+ * @param node the node that gets the data; empty until one is selected
+ * @param pods the pods without a controller, as JSON, that must be created again on that node
+ */
+public record RestoreRequest(
+        String id,
+        Source source,
+        LocalVolume destination,
+        String node,
+        Options options,
+        Stage stage,
+        String error,
+        List<String> pods) {
+    /** The steps in their order. A failed or cancelled download skips {@code MOVE}. */
+    public enum Stage {
+        /** Written into the snapshot by a site restore, and not yet seen by a server. */
+        PLANNED,
+        DOWNLOAD,
+        /** The data is complete, and the API objects must name its node. */
+        MOVE,
+        CLEAN_UP
+    }
+
+    /** A volume in a backup. */
+    public record Source(String target, String backup, String volume, Instant time, String consistency, long bytes) {
+        static Source of(BackupTarget target, BackupManifest backup, SavedVolume saved) {
+            return new Source(
+                    target.text(),
+                    backup.name(),
+                    saved.name(),
+                    saved.time(),
+                    saved.result().consistency(),
+                    saved.result().bytes());
+        }
+    }
+
+    /** @param retried true for a site restore, for which no command waits */
+    public record Options(NodeJob.Existing existing, boolean createsClaim, boolean retried) {}
+
+    static RestoreRequest of(Source source, LocalVolume destination, String node, Options options) {
+        return new RestoreRequest(
+                UUID.randomUUID().toString(),
+                source,
+                destination,
+                node,
+                options,
+                options.retried() ? Stage.PLANNED : Stage.DOWNLOAD,
+                "",
+                List.of());
+    }
+
+    public String claim() {
+        return destination.volume().claimKey();
+    }
+
+    public String volume() {
+        return destination.volume().name();
+    }
+
+    RestoreRequest at(Stage next, String reason) {
+        return new RestoreRequest(id, source, destination, node, options, next, reason, pods);
+    }
+
+    RestoreRequest on(String selected) {
+        return new RestoreRequest(id, source, destination, selected, options, stage, error, pods);
+    }
+
+    RestoreRequest withPods(List<String> objects) {
+        return new RestoreRequest(id, source, destination, node, options, stage, error, objects);
+    }
+
+    /** Returns the request as it continues after a snapshot restore. It may have finished since, so it must not replace data again. */
+    RestoreRequest afterSnapshotRestore() {
+        if (stage == Stage.PLANNED) {
+            return at(Stage.DOWNLOAD, "");
+        }
+        return options.retried()
+                ? new RestoreRequest(
+                        id,
+                        source,
+                        destination,
+                        node,
+                        new Options(NodeJob.Existing.KEEP, false, true),
+                        stage,
+                        error,
+                        pods)
+                : cancelled();
+    }
+
+    RestoreRequest cancelled() {
+        return stage == Stage.MOVE ? this : at(Stage.CLEAN_UP, "");
+    }
+
+    /** Returns a line of the plan. */
+    public ObjectNode describe() {
+        return JsonMapper.shared()
+                .createObjectNode()
+                .put("claim", claim())
+                .put("target", source.target())
+                .put("backup", source.backup())
+                .put("time", source.time().toString())
+                .put("consistency", source.consistency())
+                .put("bytes", source.bytes())
+                .put("previousNode", destination.node())
+                .put("node", node)
+                .put("existingData", options.existing().name().toLowerCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,90 @@
+package io.kvorum.backups.state;
+
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.model.Sha256;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.store.Store;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The latest results for one target. They drive the schedule and the health reports; restores read only the target.
+ *
+ * @param slot the scheduled time, in epoch seconds, that the last complete backup satisfied
+ * @param savedAt the time of the last backup of the cluster's data; the epoch if there is none
+ * @param mark identifies the token that opens the target
+ * @param volumes the last good copy of each existing volume, by its name
+ * @param damaged the repositories that get no further backups
+ */
+public record TargetState(
+        long slot,
+        Instant savedAt,
+        Attempt backup,
+        Attempt test,
+        String mark,
+        Map<String, Copy> volumes,
+        List<String> damaged) {
+    public static final TargetState INITIAL =
+            new TargetState(Long.MIN_VALUE, Instant.EPOCH, Attempt.NONE, Attempt.NONE, "", Map.of(), List.of());
+
+    private static final int MAX_DAMAGED = 1000;
+
+    /** A volume's backup. */
+    public record Copy(Instant time, String consistency) {}
+
+    /** @param failures the number of consecutive failures, the last of which is {@code error} */
+    public record Attempt(Instant time, int failures, String error) {
+        static final Attempt NONE = new Attempt(Instant.EPOCH, 0, "");
+
+        public Attempt next(Instant now, List<String> problems) {
+            String more = problems.size() > 1 ? " (and %d more)".formatted(problems.size() - 1) : "";
+            return problems.isEmpty()
+                    ? new Attempt(now, 0, "")
+                    : new Attempt(now, failures + 1, BackupFailed.oneLine(problems.getFirst()) + more);
+        }
+
+        /** Also returns true if the clock was set back by that much. */
+        public boolean isOlderThan(Duration age, Instant now) {
+            return Duration.between(time, now).abs().compareTo(age) >= 0;
+        }
+    }
+
+    public static SharedRecord<TargetState> in(Store store, BackupTarget target) {
+        return new SharedRecord<>(
+                store, "targets/" + Sha256.hex(target.text()).substring(0, 16), TargetState.class, INITIAL);
+    }
+
+    public TargetState saved(Instant time, Map<String, Copy> copies) {
+        return new TargetState(slot, time, backup, test, mark, copies, damaged);
+    }
+
+    public TargetState attempted(Instant now, List<String> problems) {
+        return new TargetState(slot, savedAt, backup.next(now, problems), test, mark, volumes, damaged);
+    }
+
+    public TargetState withSlot(long done) {
+        return new TargetState(done, savedAt, backup, test, mark, volumes, damaged);
+    }
+
+    public TargetState withMark(String current) {
+        return new TargetState(slot, savedAt, backup, test, current, volumes, damaged);
+    }
+
+    /** New damage makes a backup due at once. */
+    public TargetState tested(Instant now, List<String> problems, List<String> found) {
+        return new TargetState(
+                damaged.containsAll(found) ? slot : INITIAL.slot,
+                savedAt,
+                backup,
+                test.next(now, problems),
+                mark,
+                volumes,
+                Stream.concat(found.stream(), damaged.stream())
+                        .distinct()
+                        .limit(MAX_DAMAGED)
+                        .toList());
+    }
+}

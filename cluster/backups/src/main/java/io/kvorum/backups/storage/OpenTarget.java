@@ -1,0 +1,56 @@
+package io.kvorum.backups.storage;
+
+import io.kvorum.files.Directories;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.Restic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The reachable locations of a target, sorted by server, for one operation. Reads use all of them. Thread-safe.
+ *
+ * @param scratch a private directory that is deleted at the end
+ */
+public record OpenTarget(BackupTarget target, List<Location> locations, Path programs, Path scratch)
+        implements AutoCloseable {
+    public Restic restic(Location location, String repository, String password) {
+        return new Restic(programs, scratch, location.repository(repository), password);
+    }
+
+    /** Returns the locations that get the cluster's data: all peers, or else the first writable one. */
+    public List<Location> writable() {
+        List<Location> writable =
+                locations.stream().filter(each -> each.problem().isEmpty()).toList();
+        if (writable.isEmpty()) {
+            throw new BackupFailed(locations.getFirst().problem());
+        }
+        return target.isPeers() ? writable : writable.subList(0, 1);
+    }
+
+    /** Selects the location for a node's volume. Of the other peers, it prefers one that has the repository, and then the next by name. */
+    public Location locationFor(String node, String repository, List<Location> usable) throws IOException {
+        List<Location> candidates = usable.stream()
+                .filter(each -> !target.isPeers() || !each.server().equals(node))
+                .sorted(Comparator.comparing(each -> each.server().compareTo(node) < 0))
+                .toList();
+        for (Location each : candidates) {
+            if (each.has(repository + "/config")) {
+                return each;
+            }
+        }
+        return candidates.stream()
+                .findFirst()
+                .orElseThrow(() ->
+                        new BackupFailed("no server other than %s is available to store the backup".formatted(node)));
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (locations.getFirst().files() instanceof BucketFiles bucket) {
+            bucket.close();
+        }
+        Directories.delete(scratch);
+    }
+}

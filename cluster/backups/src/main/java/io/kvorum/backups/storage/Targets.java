@@ -1,0 +1,112 @@
+package io.kvorum.backups.storage;
+
+import io.kvorum.files.Directories;
+import io.kvorum.http.Exchange;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.FileEndpoint;
+import io.kvorum.restic.RemoteFiles;
+import io.kvorum.restic.ServerCall;
+import io.kvorum.snapshots.S3Options;
+import io.kvorum.supervisor.RequestRejected;
+import io.kvorum.supervisor.Route;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens targets, and serves this server's directories to the other servers. Thread-safe. */
+public final class Targets {
+    private static final Logger LOG = LoggerFactory.getLogger(Targets.class);
+    private static final String PATH = "/v1-k3s/backup-files";
+
+    /** This server. {@code scratch} is the parent of temporary directories. */
+    public record Host(String name, Path serverDirectory, Path programs, Path scratch) {}
+
+    /** A server's response about its directory; see {@link Location}. */
+    record Offer(String server, String problem) {}
+
+    private final Host host;
+    private final BandwidthLimit bandwidth;
+    private final Supplier<S3Options> s3;
+    private final Function<String, List<ServerCall>> otherServers;
+    private final Map<String, DirectoryFiles> directories = new HashMap<>();
+
+    /** @param otherServers returns the calls to a path on each other server */
+    public Targets(
+            Host host,
+            List<BackupTarget> configured,
+            BandwidthLimit bandwidth,
+            Supplier<S3Options> s3,
+            Function<String, List<ServerCall>> otherServers) {
+        this.host = host;
+        this.bandwidth = bandwidth;
+        this.s3 = s3;
+        this.otherServers = otherServers;
+        directories.put(
+                "peers",
+                new DirectoryFiles(host.serverDirectory().resolve("backup/peers"), List.of(), new BandwidthLimit(0)));
+        List<Path> ownDisks = Stream.of(Path.of("/"), host.serverDirectory())
+                .filter(Files::exists)
+                .toList();
+        configured.stream()
+                .filter(target -> !target.isS3())
+                .forEach(target -> directories.putIfAbsent(
+                        target.text(), new DirectoryFiles(Path.of(target.text()), ownDisks, bandwidth)));
+    }
+
+    public Route route() {
+        return Route.of(PATH, List.of("GET", "PUT"), Route.Access.ADMINISTRATORS, this::serve);
+    }
+
+    public OpenTarget open(BackupTarget target) throws IOException {
+        Path scratch = host.scratch().resolve(UUID.randomUUID().toString());
+        List<Location> locations = target.isS3()
+                ? List.of(new Location("", new BucketFiles(target.s3Settings(s3.get()), bandwidth, scratch), ""))
+                : onServers(target);
+        Directories.createPrivate(scratch);
+        return new OpenTarget(target, locations, host.programs(), scratch);
+    }
+
+    private List<Location> onServers(BackupTarget target) throws IOException {
+        DirectoryFiles own = directory(target.text());
+        List<Location> locations = new ArrayList<>(List.of(new Location(host.name(), own, own.check())));
+        for (ServerCall server :
+                otherServers.apply(PATH + "?target=" + URLEncoder.encode(target.text(), StandardCharsets.UTF_8))) {
+            try {
+                Offer offer = server.get(Offer.class);
+                locations.add(new Location(offer.server(), new RemoteFiles(server), offer.problem()));
+            } catch (IOException | BackupFailed e) {
+                LOG.atDebug().setCause(e).log("a server does not offer the backup target");
+            }
+        }
+        locations.sort(Comparator.comparing(Location::server));
+        return locations;
+    }
+
+    private void serve(Exchange exchange) throws IOException {
+        DirectoryFiles files = directory(exchange.query().first("target").orElse(""));
+        if (exchange.query().first("operation").isPresent()) {
+            new FileEndpoint(files).handle(exchange);
+        } else {
+            ServerCall.respond(exchange, new Offer(host.name(), files.check()));
+        }
+    }
+
+    private DirectoryFiles directory(String target) {
+        return Optional.ofNullable(directories.get(target))
+                .orElseThrow(() -> new RequestRejected(409, "this server does not have that --backup-target"));
+    }
+}

@@ -1,0 +1,83 @@
+package io.kvorum.status;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The backups in the cluster's status. The components are the fields of its JSON form, in which a missing time is null. */
+public record BackupStatus(List<Target> targets, List<Volume> volumes) {
+    /** A configured target, with the times of its last backup and its last restore test. */
+    public record Target(
+            String name, @Nullable Instant saved, @Nullable Instant tested) {}
+
+    /** A local-path volume that has not opted out, with its newest backup in any target. */
+    public record Volume(
+            String claim,
+            String name,
+            String node,
+            @Nullable Instant time,
+            @Nullable String consistency) {}
+
+    /** The status and its problems. */
+    public record Report(BackupStatus status, List<HealthProblem> problems) {}
+
+    /** Returns null for the status of an earlier release. */
+    public static @Nullable BackupStatus read(JsonNode json) {
+        return !json.isObject()
+                ? null
+                : new BackupStatus(
+                        json.path("targets")
+                                .valueStream()
+                                .map(each -> new Target(
+                                        each.path("name").asString(""),
+                                        StatusJson.time(each.path("saved")),
+                                        StatusJson.time(each.path("tested"))))
+                                .toList(),
+                        json.path("volumes")
+                                .valueStream()
+                                .map(each -> new Volume(
+                                        each.path("claim").asString(""),
+                                        each.path("name").asString(""),
+                                        each.path("node").asString(""),
+                                        StatusJson.time(each.path("time")),
+                                        StatusJson.string(each.path("consistency"))))
+                                .toList());
+    }
+
+    ObjectNode json() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode targetList = json.putArray("targets");
+        targets.forEach(each -> targetList
+                .addObject()
+                .put("name", each.name())
+                .put("saved", StatusJson.text(each.saved()))
+                .put("tested", StatusJson.text(each.tested())));
+        ArrayNode volumeList = json.putArray("volumes");
+        volumes.forEach(each -> volumeList
+                .addObject()
+                .put("claim", each.claim())
+                .put("name", each.name())
+                .put("node", each.node())
+                .put("time", StatusJson.text(each.time()))
+                .put("consistency", each.consistency()));
+        return json;
+    }
+
+    public List<String> claimsWithoutBackup() {
+        return volumes.stream()
+                .filter(each -> each.time() == null)
+                .map(Volume::claim)
+                .toList();
+    }
+
+    public Optional<Instant> oldestVolumeBackup() {
+        return volumes.stream().flatMap(each -> Stream.ofNullable(each.time())).min(Comparator.naturalOrder());
+    }
+}

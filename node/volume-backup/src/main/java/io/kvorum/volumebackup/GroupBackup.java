@@ -1,0 +1,119 @@
+package io.kvorum.volumebackup;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Saves volumes that share pods, all as of one point in time: a live pass over each, and then a final pass between the pods' hooks, or
+ * with the pods frozen. If the final pass fails, the result is the live copy with the reason. Not thread-safe.
+ */
+final class GroupBackup {
+    private static final int ATTEMPTS = 2;
+
+    private final JobContext context;
+    private final List<NodeJob.Item> items;
+    private final List<VolumePasses> volumes = new ArrayList<>();
+
+    /** A final snapshot whose files are not uploaded yet. */
+    private record Spooled(VolumePasses volume, String snapshot, UploadSpool spool) {}
+
+    private GroupBackup(JobContext context, List<NodeJob.Item> items) {
+        this.context = context;
+        this.items = items;
+    }
+
+    static List<VolumeResult> saveAll(JobContext context) throws InterruptedException {
+        List<VolumeResult> results = new ArrayList<>();
+        for (List<NodeJob.Item> group : context.groups()) {
+            try {
+                results.addAll(new GroupBackup(context, group).save());
+            } catch (IOException | RuntimeException e) { // affects only this group
+                group.forEach(item -> results.add(VolumeResult.of(item.volume().name(), BackupFailed.describe(e))));
+            }
+        }
+        return results;
+    }
+
+    private List<VolumeResult> save() throws IOException, InterruptedException {
+        for (NodeJob.Item item : items) {
+            volumes.add(new VolumePasses(context, item));
+        }
+        String reason = "";
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            for (VolumePasses volume : volumes) {
+                volume.runLive();
+            }
+            try {
+                Optional<List<VolumeResult>> results = runFinal();
+                if (results.isPresent()) {
+                    return results.get();
+                }
+                reason = "its pods were starting during the backup";
+            } catch (IOException | EnvironmentFailed e) {
+                reason = BackupFailed.describe(e);
+                break;
+            }
+        }
+        String error = "the copy may be inconsistent: " + reason;
+        return volumes.stream()
+                .map(volume -> volume.liveResult().withError(error))
+                .toList();
+    }
+
+    /** Returns empty if a pod started meanwhile. */
+    private Optional<List<VolumeResult>> runFinal() throws IOException, InterruptedException {
+        List<Pod> pods = startedPods();
+        var hooks = new BackupHooks(context.host());
+        List<Spooled> snapshots = new ArrayList<>();
+        List<Pod> frozen;
+        PodFreeze freeze;
+        String postHookError;
+        try {
+            frozen = hooks.runPre(pods);
+            freeze = new PodFreeze(context.host(), frozen);
+            try (freeze) {
+                for (VolumePasses volume : volumes) {
+                    var spool = new UploadSpool(
+                            context.restic(volume.item()), freeze.during(volume.equals(volumes.getLast())));
+                    snapshots.add(new Spooled(volume, volume.runFinal(spool, freeze::requireUnexpired), spool));
+                }
+            }
+        } finally {
+            postHookError = hooks.runPost();
+        }
+        if (!uids(pods).containsAll(uids(startedPods()))) {
+            return Optional.empty();
+        }
+        String consistency = frozen.size() < pods.size()
+                ? VolumeResult.HOOK
+                : pods.isEmpty() ? VolumeResult.UNUSED : VolumeResult.FROZEN;
+        List<VolumeResult> results = new ArrayList<>();
+        for (Spooled each : snapshots) {
+            each.volume().markRecentFiles();
+            each.spool().flush();
+            // Pods on other nodes may write to a shared file system.
+            String own = each.volume().item().volume().isShared() ? VolumeResult.LIVE : consistency;
+            results.add(each.volume()
+                    .result(each.snapshot(), own, freeze.duration())
+                    .withError(postHookError));
+        }
+        return Optional.of(results);
+    }
+
+    private List<Pod> startedPods() {
+        return context.podsOf(items).stream()
+                .filter(pod -> !context.sandboxesOf(pod).isEmpty())
+                .toList();
+    }
+
+    private static List<String> uids(List<Pod> pods) {
+        return pods.stream().map(pod -> pod.getMetadata().getUid()).toList();
+    }
+}

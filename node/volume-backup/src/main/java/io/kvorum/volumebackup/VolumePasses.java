@@ -1,0 +1,127 @@
+package io.kvorum.volumebackup;
+
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.Restic;
+import io.kvorum.restic.ResticCommand;
+import io.kvorum.restic.ResticFailed;
+import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The restic runs over one volume, each of which reads only the files that changed since the previous one. Not thread-safe. */
+final class VolumePasses {
+    private static final Duration SHORT_PASS = Duration.ofSeconds(30);
+    private static final int MAX_LIVE_PASSES = 3;
+
+    private final JobContext context;
+    private final NodeJob.Item item;
+    private final Restic restic;
+    private final Path directory;
+    private final Path marker;
+    private String liveSnapshot = "";
+    private long bytes;
+
+    VolumePasses(JobContext context, NodeJob.Item item) throws IOException {
+        this.context = context;
+        this.item = item;
+        this.restic = context.restic(item);
+        this.directory = context.directory(item);
+        this.marker = restic.scratch().resolve("started");
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            throw new BackupFailed("the directory %s does not exist".formatted(directory));
+        }
+    }
+
+    /** Copies the volume while its pods run. Repeats a long pass, so that little is left for the final one. */
+    void runLive() throws IOException, InterruptedException {
+        for (int pass = 0; pass < MAX_LIVE_PASSES; pass++) {
+            Files.writeString(marker, "started");
+            // Some file systems store times in whole seconds.
+            Files.setLastModifiedTime(
+                    marker,
+                    FileTime.from(Files.getLastModifiedTime(marker).toInstant().minusSeconds(1)));
+            HostCommand.sync(directory);
+            long start = System.nanoTime();
+            liveSnapshot = run(command(restic), true);
+            markRecentFiles();
+            if (System.nanoTime() - start < SHORT_PASS.toNanos()) {
+                break;
+            }
+        }
+        String kibibytes =
+                HostCommand.output("du", "-sxk", directory.toString()).split("\\s", 2)[0];
+        bytes = kibibytes.isEmpty() ? 0 : Long.parseLong(kibibytes) << 10;
+    }
+
+    /** @return the ID of the snapshot, which is complete when the spool is flushed */
+    String runFinal(UploadSpool spool, Runnable check) throws IOException, InterruptedException {
+        return run(command(restic.withFiles(spool)).atNormalPriority().checking(check), false);
+    }
+
+    /**
+     * Changes the ctime of the files that were written since the sync, so that restic reads them again. It compares only timestamps and
+     * sizes, but of the writes to a memory-mapped page, only the first after a sync changes a timestamp.
+     */
+    void markRecentFiles() throws IOException, InterruptedException {
+        HostCommand.output(
+                "find",
+                directory.toString(),
+                "-xdev",
+                "-type",
+                "f",
+                "-newer",
+                marker.toString(),
+                "-execdir",
+                "touch",
+                "-ach",
+                "{}",
+                "+");
+    }
+
+    NodeJob.Item item() {
+        return item;
+    }
+
+    VolumeResult result(String snapshot, String consistency, Duration freeze) {
+        return new VolumeResult(item.volume().name(), snapshot, consistency, bytes, freeze.toMillis(), "");
+    }
+
+    VolumeResult liveResult() {
+        return result(liveSnapshot, VolumeResult.LIVE, Duration.ZERO);
+    }
+
+    private ResticCommand command(Restic repository) {
+        return repository
+                .command(
+                        "backup",
+                        "/volume",
+                        "--no-scan",
+                        "--group-by=paths",
+                        "--parent=" + liveSnapshot,
+                        "--tag=" + item.volume().claimKey())
+                .confinedTo(directory, false);
+    }
+
+    private String run(ResticCommand command, boolean mayMissFiles) throws IOException, InterruptedException {
+        var snapshot = new AtomicReference<String>();
+        try {
+            command.onMessage(context.reporter("saving", item)
+                            .andThen(message ->
+                                    message.path("snapshot_id").stringValueOpt().ifPresent(snapshot::set)))
+                    .run();
+        } catch (ResticFailed e) {
+            if (!mayMissFiles || e.exitCode() != ResticFailed.INCOMPLETE) {
+                throw e;
+            }
+        }
+        return Optional.ofNullable(snapshot.get())
+                .orElseThrow(() -> new BackupFailed("restic did not report its snapshot"));
+    }
+}

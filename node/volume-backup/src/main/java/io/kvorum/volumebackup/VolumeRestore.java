@@ -1,0 +1,132 @@
+package io.kvorum.volumebackup;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.files.Directories;
+import io.kvorum.kubelet.volume.LocalPathDirectories;
+import io.kvorum.kubelet.volume.LocalPathDirectory;
+import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.DiskReserve;
+import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Restores volumes. A directory appears only when it is complete, and its pods wait until then. Not thread-safe. */
+final class VolumeRestore {
+    private final JobContext context;
+
+    VolumeRestore(JobContext context) {
+        this.context = context;
+    }
+
+    /** The volumes of one pod are replaced together, and only if all of them are complete. */
+    List<VolumeResult> restoreAll() throws InterruptedException {
+        List<VolumeResult> results = new ArrayList<>();
+        for (List<NodeJob.Item> group : context.groups()) {
+            String error = "";
+            try {
+                restore(group);
+            } catch (IOException | RuntimeException e) { // affects only this group
+                error = BackupFailed.describe(e);
+            }
+            for (NodeJob.Item item : group) {
+                results.add(VolumeResult.of(item.volume().name(), error));
+            }
+        }
+        return results;
+    }
+
+    List<VolumeResult> cleanUp() throws IOException {
+        for (NodeJob.Item item : context.items()) {
+            if (Files.exists(
+                    StagedVolume.of(Path.of(item.volume().path()), request(item).id())
+                            .staging())) {
+                staged(item).completeIfBegun();
+                restartPods(item);
+                staged(item).delete();
+            }
+        }
+        return context.items().stream()
+                .map(item -> VolumeResult.of(item.volume().name(), ""))
+                .toList();
+    }
+
+    private void restore(List<NodeJob.Item> group) throws IOException, InterruptedException {
+        for (NodeJob.Item item : group) {
+            if (!staged(item).isComplete() && mayWrite(item)) {
+                download(item);
+            }
+        }
+        for (NodeJob.Item item : group) {
+            staged(item).completeIfBegun();
+            // A pod may have written to an empty directory meanwhile.
+            if (staged(item).isComplete() && !staged(item).isPublished() && mayWrite(item)) {
+                staged(item).publish();
+            }
+        }
+        for (NodeJob.Item item : group) {
+            restartPods(item);
+        }
+    }
+
+    private boolean mayWrite(NodeJob.Item item) throws IOException {
+        return !staged(item).hasExistingData()
+                || switch (request(item).existing()) {
+                    case REPLACE -> true;
+                    case KEEP -> false;
+                    case REJECT ->
+                        throw new BackupFailed("%s is not empty; add --replace to replace its data"
+                                .formatted(item.volume().path()));
+                };
+    }
+
+    private void download(NodeJob.Item item) throws IOException, InterruptedException {
+        StagedVolume staged = staged(item);
+        Path root = context.host().roots().locate(staged.volume()).root();
+        if (item.volume().isShared() && !Files.isDirectory(root)) {
+            throw new BackupFailed("the directory %s does not exist; mount the share".formatted(root));
+        }
+        Directories.createPrivate(root);
+        // restic continues an interrupted download.
+        if (!Files.exists(staged.data(), LinkOption.NOFOLLOW_LINKS)) {
+            DiskReserve.STANDARD.require(root, request(item).bytes());
+            LocalPathDirectories.make(
+                    new LocalPathDirectory(staged.target(), staged.data()),
+                    item.volume().capacityBytes());
+        }
+        if (!request(item).snapshot().isEmpty()) {
+            context.restic(item)
+                    .command("restore", request(item).snapshot(), "--target=/volume", "--sparse", "--no-lock")
+                    .confinedTo(staged.target(), true)
+                    .atNormalPriority()
+                    .onMessage(context.reporter("restoring", item))
+                    .checking(() -> DiskReserve.STANDARD.require(root, 0))
+                    .run();
+        }
+        HostCommand.sync(root);
+        staged.markComplete();
+    }
+
+    /** The kubelet replaces a stopped sandbox, and mounts the volume's new directory in it. */
+    private void restartPods(NodeJob.Item item) throws IOException {
+        if (staged(item).needsRestart()) {
+            for (Pod pod : context.podsOf(List.of(item))) {
+                context.sandboxesOf(pod).forEach(context.host().cri()::stopPodSandbox);
+            }
+            staged(item).markRestarted();
+        }
+    }
+
+    private StagedVolume staged(NodeJob.Item item) throws IOException {
+        return StagedVolume.of(context.directory(item), request(item).id());
+    }
+
+    private static NodeJob.Restore request(NodeJob.Item item) {
+        return Objects.requireNonNull(item.restore());
+    }
+}
