@@ -239,6 +239,7 @@ public final class NodeRuntime implements AutoCloseable {
         canImport = cri.isContainerd();
         try {
             if (imported.getCount() > 0) {
+                attempt(archives::createDirectory);
                 ExternalRuntime.markUsed(plan.paths());
             }
             if (canImport) {
@@ -260,6 +261,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
         try {
             if (isNewProcess) {
+                attempt(archives::createDirectory);
                 repair(isFirst);
             }
             archives.importNew();

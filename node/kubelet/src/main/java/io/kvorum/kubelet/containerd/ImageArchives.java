@@ -78,6 +78,11 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         this.importCommand = List.copyOf(words);
     }
 
+    /** Creates the empty directory, because runbooks copy archives into it. */
+    public void createDirectory() throws IOException {
+        Files.createDirectories(directory);
+    }
+
     List<String> importCommand() {
         return importCommand;
     }

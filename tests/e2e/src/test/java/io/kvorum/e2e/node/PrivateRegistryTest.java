@@ -92,7 +92,7 @@ class PrivateRegistryTest {
                 "the event",
                 Duration.ofSeconds(60),
                 () -> server.kubectl("describe", "pod", "stand-in").contains("bundled stand-in instead of image"));
-        assertThat(lab.path("h1", "/var/lib/rancher/k3s/agent/images")).doesNotExist();
+        assertThat(lab.path("h1", "/var/lib/rancher/k3s/agent/images")).isEmptyDirectory();
     }
 
     @Test
