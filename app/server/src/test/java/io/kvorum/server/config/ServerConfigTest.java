@@ -468,4 +468,16 @@ class ServerConfigTest {
         assertThatThrownBy(() -> read(List.of("--cluster-dns=192.0.2.53"), Map.of()))
                 .hasMessageContaining("must be inside --service-cidr");
     }
+
+    @Test
+    void invalidBackupSettingsAreReportedTogether() {
+        assertThatThrownBy(() -> read(
+                        List.of(
+                                "--backup-target=usb",
+                                "--backup-target=s3",
+                                "--backup-bandwidth-limit=5",
+                                "--backup-timeout=100h"),
+                        Map.of()))
+                .hasMessageContainingAll("an absolute path", "bucket", "at least 64", "at most 48h");
+    }
 }

@@ -28,10 +28,10 @@ public final class BackupVerifier {
     public Report verify(BackupManifest backup) throws IOException, InterruptedException {
         report.problems().addAll(catalogue.problems());
         progress.accept("verifying the cluster data of " + backup.name());
+        for (BackupCatalogue.Copy copy : catalogue.copiesOf(backup)) {
+            verify(copy.repository());
+        }
         try {
-            for (BackupCatalogue.Copy copy : catalogue.copiesOf(backup)) {
-                copy.repository().run(UnaryOperator.identity(), "check", "--read-data", "--no-lock");
-            }
             if (backup.datastore()) {
                 var _ = SnapshotCatalogue.inspect(catalogue.extract(backup).resolve(ClusterRepository.SNAPSHOT));
             }
@@ -44,6 +44,17 @@ public final class BackupVerifier {
             }
         }
         return report;
+    }
+
+    private void verify(ClusterRepository repository) throws IOException, InterruptedException {
+        try {
+            repository.run(UnaryOperator.identity(), "check", "--read-data", "--no-lock");
+        } catch (ResticFailed e) {
+            String server = repository.location().server();
+            report.problems()
+                    .add("the repository cluster%s failed the check: %s"
+                            .formatted(server.isEmpty() ? "" : " on " + server, e.getMessage()));
+        }
     }
 
     private void verify(SavedVolume volume, BackupManifest backup) throws IOException, InterruptedException {

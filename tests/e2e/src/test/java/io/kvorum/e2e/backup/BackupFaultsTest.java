@@ -6,7 +6,12 @@ import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -112,6 +117,30 @@ class BackupFaultsTest {
     }
 
     @Test
+    @Order(4)
+    void writesToAMappedFileAfterTheLivePassAreSaved() throws Exception {
+        Path volume = lab.path("h4", site.on("h4", "echo " + site.directory("till-data")));
+        hook("pre", "touch /data/asked; until [ -e /data/written ]; do usleep 100000; done");
+        CompletableFuture<String> save = CompletableFuture.supplyAsync(() -> site.run(TO_USB));
+        try (Arena arena = Arena.ofShared();
+                var file = new RandomAccessFile(volume.resolve("mapped").toFile(), "rw")) {
+            MemorySegment page = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 3, arena);
+            Await.until("the hook", BackupSite.LIMIT, () -> {
+                page.fill((byte) 'a');
+                return Files.exists(volume.resolve("asked"));
+            });
+            page.fill((byte) 'b');
+            Files.createFile(volume.resolve("written"));
+            save.get();
+        }
+
+        site.run("k3s backup restore --claim default/till-data --to-claim default/mapped --to-node h1");
+
+        assertThat(site.run("cat " + site.directory("mapped") + "/mapped")).isEqualTo("bbb");
+        site.run("kubectl delete pvc mapped; kubectl annotate pod till pre.hook.backup.velero.io/command-");
+    }
+
+    @Test
     @Order(5)
     void aFreezeHasALimitTripsNoProbeAndEndsWhenKvorumIsKilled() throws Exception {
         // A large sparse file that keeps changing makes the final pass long.
@@ -142,6 +171,9 @@ class BackupFaultsTest {
                 "the freeze",
                 BackupSite.LIMIT,
                 () -> site.attempt("h4", IS_FROZEN).exitCode() == 0);
+        assertThat(site.on("h4", "ls /proc/$(pgrep -f ^/programs/)/root").lines())
+                .as("the root directory of restic")
+                .containsExactly("programs", "scratch", "volume");
         lab.kill("h4", "kvorum", "KILL");
 
         Await.until(
@@ -237,9 +269,19 @@ class BackupFaultsTest {
         assertThat(site.failure("k3s backup restore --backup-target peers")).contains("--cluster-reset");
 
         site.run("k3s backup restore --backup-target peers --cluster-reset");
+        site.run("echo etcd-snapshot-restore-test-interval: 30s >>/etc/rancher/k3s/config.yaml");
         site.cluster.startAgain("h1");
 
         site.awaitOutput("kubectl exec till -- cat /data/sale", "first");
+    }
+
+    @Test
+    @Order(12)
+    void theRestoreTestCoversVolumes() {
+        site.run("k3s backup restore --cancel; rm -r " + BackupSite.DATA + "/server/backup/peers/volumes/*/data");
+        site.attempt("h1", TO_PEERS);
+
+        site.awaitOutput("k3s status", "The restore test of the backup in peers failed: default/");
     }
 
     private static void hook(String phase, String script) {

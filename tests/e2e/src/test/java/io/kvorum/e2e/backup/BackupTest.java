@@ -84,11 +84,12 @@ class BackupTest {
                         + "/cluster dump latest /site/manifest.json"));
         JsonNode volume = manifest.at("/volumes/1");
 
-        assertThat(site.run("RESTIC_PASSWORD=%s k3s restic --no-cache -r %s/%s ls latest"
-                        .formatted(
-                                volume.path("password").asString(),
-                                USB,
-                                volume.path("repository").asString())))
+        assertThat(site.run(
+                        "RESTIC_PASSWORD=%s k3s restic --no-cache -r %s/%s restore latest:/volume --target /run/volume; find /run/volume"
+                                .formatted(
+                                        volume.path("password").asString(),
+                                        USB,
+                                        volume.path("repository").asString())))
                 .contains("/volume/files/owned", "/volume/files/link")
                 .doesNotContain("secret");
         assertThat(saved.toString()).doesNotContain(volume.path("password").asString());

@@ -61,6 +61,19 @@ final class CommandsTestedElsewhere {
                         "k3s certificate rotate-ca --discard-current",
                         "rm /var/lib/rancher/k3s/agent/*.crt")
                 .forEach(command -> reasons.put(command, "StolenHostTest runs it"));
+        Stream.of(
+                        "k3s backup save",
+                        "k3s backup list",
+                        "k3s backup verify",
+                        "k3s backup prune",
+                        "k3s backup restore --claim NAMESPACE/NAME --replace",
+                        "k3s backup restore --claim NAMESPACE/NAME --to-claim NAMESPACE/COPY",
+                        "k3s backup restore --node LOST --to-node NODE",
+                        "k3s backup restore --backup-target TARGET --token TOKEN",
+                        "k3s restic",
+                        "k3s restic -r /mnt/usb/cluster dump latest /site/manifest.json",
+                        "k3s restic -r /mnt/usb/REPOSITORY restore SNAPSHOT:/volume --target DIRECTORY")
+                .forEach(command -> reasons.put(command, "BackupTest or BackupFaultsTest runs it"));
         reasons.put("k3s crictl", "ContainerRuntimeTest runs crictl with an external runtime");
         reasons.put("k3s secrets-encrypt", "names the command, whose subcommands this test runs");
         reasons.put("kubectl get pods", "most end-to-end tests run it");

@@ -382,6 +382,7 @@ final class ManualCommandsTest {
                 Files.writeString(directory.resolve("scheduler.yaml"), commands.file("apiVersion: kubescheduler"));
         for (String prefix : List.of(
                 "acknowledge-unsupported:",
+                "backup-target:",
                 "container-runtime-endpoint: unix:///run/containerd",
                 "container-runtime-endpoint: unix:///run/cri-dockerd",
                 "site-name:")) {

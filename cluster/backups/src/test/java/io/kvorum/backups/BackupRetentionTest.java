@@ -1,0 +1,58 @@
+package io.kvorum.backups;
+
+import static io.kvorum.backups.Samples.backup;
+import static io.kvorum.backups.Samples.failed;
+import static io.kvorum.backups.Samples.frozen;
+import static io.kvorum.backups.Samples.inconsistent;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.BackupRetention;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BackupRetentionTest {
+    @Test
+    void onDemandBackupsDoNotDisplaceScheduledOnes() {
+        assertThat(expired(
+                        1,
+                        backup(4, BackupManifest.ON_DEMAND),
+                        backup(3, BackupManifest.ON_DEMAND),
+                        backup(2, 20),
+                        backup(1, 10)))
+                .containsExactly("b3", "b1");
+    }
+
+    @Test
+    void zeroKeepsAll() {
+        assertThat(expired(0, backup(2, 20), backup(1, 10))).isEmpty();
+    }
+
+    @Test
+    void retriesOfOneScheduledBackupCountOnce() {
+        assertThat(expired(2, backup(3, 20, failed("a")), backup(2, 20, failed("a")), backup(1, 10)))
+                .containsExactly("b2");
+    }
+
+    @Test
+    void theLastConsistentAndTheNewestCopyOfAVolumeAreKept() {
+        assertThat(expired(
+                        1,
+                        backup(4, 40, failed("a")),
+                        backup(3, 30, inconsistent("a")),
+                        backup(2, 20, frozen("a")),
+                        backup(1, 10, frozen("a"))))
+                .containsExactly("b1");
+    }
+
+    @Test
+    void theCopyOfADeletedVolumeExpires() {
+        assertThat(expired(1, backup(2, 20), backup(1, 10, frozen("a")))).containsExactly("b1");
+    }
+
+    private static List<String> expired(int count, BackupManifest... backups) {
+        return BackupRetention.expired(List.of(backups), count).stream()
+                .map(BackupManifest::name)
+                .toList();
+    }
+}
