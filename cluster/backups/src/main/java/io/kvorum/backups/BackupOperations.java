@@ -53,7 +53,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                     .update(state ->
                             afterSave(state, catalogue, saved, run.problems().isEmpty()));
             outcome.problems()
-                    .addAll(new BackupPruner(catalogue, progress)
+                    .addAll(pruner(catalogue)
                             .delete(expired(catalogue, context.settings().retention()), saved.cluster(), false));
         });
         context.state(target).update(state -> state.attempted(context.server().now(), result.problems()));
@@ -138,8 +138,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                                     : catalogue.named(name).stream().toList());
             if (!isDryRun && (name.isEmpty() || !outcome.backups().isEmpty())) {
                 String cluster = context.server().clusterId();
-                outcome.problems()
-                        .addAll(new BackupPruner(catalogue, progress).delete(outcome.backups(), cluster, true));
+                outcome.problems().addAll(pruner(catalogue).delete(outcome.backups(), cluster, true));
                 context.state(target)
                         .update(state -> catalogue.backupsOf(cluster).stream()
                                 .findFirst()
@@ -148,6 +147,10 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                                 .orElse(state.saved(Instant.EPOCH, Map.of())));
             }
         });
+    }
+
+    private BackupPruner pruner(BackupCatalogue catalogue) {
+        return new BackupPruner(catalogue, context.state(target).read().damaged(), progress);
     }
 
     private List<BackupManifest> expired(BackupCatalogue catalogue, int retention) throws IOException {

@@ -99,6 +99,15 @@ class NodeJobsTest {
     }
 
     @Test
+    void theLocksOfAJobEndWithIt() throws Exception {
+        put("h1", "volume=a&operation=write&name=locks/" + "a".repeat(64), "lock");
+        put("h1", "", "[]");
+        job.get();
+
+        assertThat(root.resolve("a/locks")).isEmptyDirectory();
+    }
+
+    @Test
     void anotherNodeCannotUseTheJob() throws Exception {
         assertThat(put("h2", "volume=a&operation=list&name=snapshots", "")).isEqualTo(403);
     }

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  */
 public final class BackupPruner {
     private final BackupCatalogue catalogue;
+    private final List<String> damaged;
     private final Consumer<String> progress;
     private final List<String> problems = new ArrayList<>();
 
@@ -27,7 +28,9 @@ public final class BackupPruner {
         void run(String... arguments) throws IOException, InterruptedException;
     }
 
-    public BackupPruner(BackupCatalogue catalogue, Consumer<String> progress) {
+    /** @param damaged the repositories that restic cannot prune. Each is deleted with its last backup. */
+    public BackupPruner(BackupCatalogue catalogue, List<String> damaged, Consumer<String> progress) {
+        this.damaged = damaged;
         this.catalogue = catalogue;
         this.progress = progress;
     }
@@ -88,7 +91,9 @@ public final class BackupPruner {
                 losesBackup |= dropped.stream().anyMatch(names);
             }
         }
-        if ((losesBackup || isThorough) && files.size("config").isPresent()) {
+        if ((losesBackup || isThorough)
+                && !damaged.contains(repository)
+                && files.size("config").isPresent()) {
             Restic restic = catalogue
                     .target()
                     .restic(location, repository, kept.getFirst().password());
