@@ -3,7 +3,6 @@ package io.kvorum.restic;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.PlainHttpServer;
-import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,14 +13,11 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -29,21 +25,19 @@ import tools.jackson.databind.json.JsonMapper;
  * files are unavailable, because restic would retry for 15 minutes and report only a status code. Thread-safe.
  */
 final class RestGateway implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RestGateway.class);
     private static final Pattern PATH = Pattern.compile("/(data|index|keys|locks|snapshots)/([0-9a-f]{64})?");
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,9})-(\\d{1,9})?");
     /** With restic's backoff, the attempts for one file span about a minute. */
     private static final int MAX_ATTEMPTS = 7;
 
-    private final RepositoryFiles files;
+    private final LockTracker files;
     private final String password = UUID.randomUUID().toString();
     private final PlainHttpServer server;
     private final Map<String, Integer> failedAttempts = new ConcurrentHashMap<>();
-    private final Set<String> locks = ConcurrentHashMap.newKeySet();
     private volatile @Nullable BackupFailed failure;
 
     RestGateway(RepositoryFiles files) {
-        this.files = files;
+        this.files = new LockTracker(files);
         var config = new HttpConfig(
                 List.of(new InetSocketAddress("127.0.0.1", 0)),
                 0,
@@ -121,16 +115,8 @@ final class RestGateway implements AutoCloseable {
                         .set(
                                 "Content-Length",
                                 Long.toString(files.size(name).orElseThrow(() -> new NoSuchFileException(name))));
-            case "POST" -> {
-                if (name.startsWith("locks/")) {
-                    locks.add(name);
-                }
-                FileEndpoint.receive(exchange, files, name);
-            }
-            case "DELETE" -> {
-                files.delete(name);
-                locks.remove(name);
-            }
+            case "POST" -> FileEndpoint.receive(exchange, files, name);
+            case "DELETE" -> files.delete(name);
             default -> throw new BackupFailed("restic sent an unknown request");
         }
         if (!exchange.isCommitted()) {
@@ -153,12 +139,6 @@ final class RestGateway implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        try {
-            for (String lock : locks) {
-                files.delete(lock);
-            }
-        } catch (IOException | EnvironmentFailed e) {
-            LOG.atDebug().setCause(e).log("failed to remove a restic lock, which will expire");
-        }
+        files.removeOwnLocks();
     }
 }
