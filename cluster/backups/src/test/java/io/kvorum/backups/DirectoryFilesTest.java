@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,10 +27,16 @@ class DirectoryFilesTest {
     @TempDir
     Path root;
 
+    @TempDir
+    Path programs;
+
     private DirectoryFiles files;
 
     @BeforeEach
-    void open() {
+    void open() throws IOException {
+        Path restic = Files.createDirectories(programs.resolve("bin")).resolve("restic");
+        Files.writeString(restic, "#!/bin/sh\necho $1 >>commands\n");
+        assertThat(restic.toFile().setExecutable(true)).isTrue();
         files = new DirectoryFiles(root, List.of(), new BandwidthLimit(0));
     }
 
@@ -60,7 +67,7 @@ class DirectoryFilesTest {
     void aLockIsRemovedAfterItWasSeenForHalfAnHour() throws Exception {
         var nanos = new AtomicLong();
         var setup = new RepositorySetup(nanos::get);
-        var restic = new Restic(root, root, files, "password");
+        var restic = new Restic(programs, programs, files, "password");
         write("config");
         write("locks/" + ID);
         setup.prepare(restic);
@@ -70,6 +77,19 @@ class DirectoryFilesTest {
         setup.prepare(restic);
 
         assertThat(files.list("locks")).extracting(RepositoryFiles.Entry::name).containsExactly("b".repeat(64));
+    }
+
+    @Test
+    void theServerRemovesStaleLocksBecauseNodesMayNot() throws Exception {
+        var setup = new RepositorySetup(() -> 0);
+        var restic = new Restic(programs, programs, files, "password");
+        write("config");
+        setup.prepare(restic);
+        write("locks/" + ID);
+
+        setup.prepare(restic);
+
+        assertThat(programs.resolve("commands")).hasContent("unlock");
     }
 
     @Test

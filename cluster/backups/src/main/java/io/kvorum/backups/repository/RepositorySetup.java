@@ -24,7 +24,7 @@ public final class RepositorySetup {
         this.nanoTime = nanoTime;
     }
 
-    /** Creates the repository if it does not exist. Removes the stale locks that restic would keep because of a wrong clock. */
+    /** Creates the repository if it does not exist. Removes stale locks, also those that restic would keep because of a wrong clock. */
     public void prepare(Restic restic) throws IOException, InterruptedException {
         RepositoryFiles files = restic.files();
         if (files.size("config").isEmpty()) {
@@ -42,6 +42,9 @@ public final class RepositorySetup {
             if (now - lockSeenNanos.computeIfAbsent(lock.name(), _ -> now) > STALE.toNanos()) {
                 files.delete("locks/" + lock.name());
             }
+        }
+        if (!files.list("locks").isEmpty()) {
+            restic.command("unlock").run(); // A node may delete only its own locks.
         }
     }
 
