@@ -126,6 +126,15 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         static final List<IpNetwork> LINK_LOCAL_MULTICAST = List.of(parse("224.0.0.0/24"), parse("ff02::/16"));
     }
 
+    /** Returns an address as {@link #addressText} formats it, and any other text unchanged. */
+    public static String canonical(String text) {
+        return address(text).map(IpNetwork::addressText).orElse(text);
+    }
+
+    public IpFamily family() {
+        return isIpv4() ? IpFamily.IPV4 : IpFamily.IPV6;
+    }
+
     public boolean isIpv4() {
         return bits == 32;
     }
