@@ -15,6 +15,7 @@ import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.registry.request.ValueEncryption.Sealed;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.LeaderRole;
 import io.kvorum.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -148,7 +149,9 @@ public final class Transactions {
         success.addAll(write.reservation.writes());
         List<Operation> failure = List.of(new Operation.Range(KeyRange.single(write.key)));
         var answered = requests.timed(
-                write.operation(), write.key, () -> store.txn(new Operation.Txn(compares, success, failure), fence));
+                write.operation(),
+                write.key,
+                () -> LeaderRole.txn(store, new Operation.Txn(compares, success, failure), fence));
         if (answered.answer().succeeded()) {
             return new Outcome.Written(answered.revision());
         }
