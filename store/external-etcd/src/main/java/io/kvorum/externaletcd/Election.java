@@ -4,10 +4,6 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -43,6 +39,7 @@ final class Election implements AutoCloseable {
     private static final Duration STEP_LIMIT = Duration.ofSeconds(2);
 
     private final EtcdClient calls;
+    private final EtcdCluster cluster;
     private final ConnectionState contact;
     private final ExternalEtcdConfig config;
     private final BackgroundTask task;
@@ -55,8 +52,9 @@ final class Election implements AutoCloseable {
     private long renewedAt;
     private @Nullable Fence fence;
 
-    Election(EtcdClient calls, ConnectionState contact, ExternalEtcdConfig config) {
+    Election(EtcdClient calls, EtcdCluster cluster, ConnectionState contact, ExternalEtcdConfig config) {
         this.calls = calls;
+        this.cluster = cluster;
         this.contact = contact;
         this.config = config;
         this.task = BackgroundTask.named("etcd-election")
@@ -131,12 +129,7 @@ final class Election implements AutoCloseable {
     private List<KeyValue> campaign() {
         if (lease == 0 || !renew()) {
             long asked = System.nanoTime();
-            lease = calls.ask(write(
-                            LeaseGrpc.getLeaseGrantMethod(),
-                            LeaseGrantRequest.newBuilder()
-                                    .setTTL(config.leaderLease().toSeconds())
-                                    .build()))
-                    .getID();
+            lease = cluster.grant(0, config.leaderLease().toSeconds());
             renewedAt = asked;
         }
         RequestOp look = RequestOp.newBuilder()
@@ -171,14 +164,7 @@ final class Election implements AutoCloseable {
     /** Returns true if the lease is still valid. */
     private boolean renew() {
         long asked = System.nanoTime();
-        long seconds = calls.exchange(new Request<>(
-                        LeaseGrpc.getLeaseKeepAliveMethod(),
-                        LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
-                        Request.Kind.READ,
-                        Revision.ZERO,
-                        STEP_LIMIT))
-                .getTTL();
-        if (seconds <= 0) {
+        if (!cluster.keepAlive(lease)) {
             lease = 0;
             return false;
         }
@@ -214,9 +200,7 @@ final class Election implements AutoCloseable {
         task.close();
         if (lease != 0) {
             try {
-                calls.ask(write(
-                        LeaseGrpc.getLeaseRevokeMethod(),
-                        LeaseRevokeRequest.newBuilder().setID(lease).build()));
+                cluster.revoke(lease);
             } catch (StoreException e) {
                 log.atDebug().setCause(e).log("failed to revoke the leader lease; it will expire");
             }

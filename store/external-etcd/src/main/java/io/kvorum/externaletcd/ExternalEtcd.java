@@ -7,6 +7,8 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -29,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,15 +52,19 @@ public final class ExternalEtcd implements Store {
     private final MemberChannels members;
     private final EtcdClient calls;
     private final Election election;
+    private final EtcdCluster cluster;
+    private final boolean isCandidate;
     private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
     private volatile @Nullable StopKey stopKey;
 
-    private ExternalEtcd(ExternalEtcdConfig config, InstantSource clock) {
+    private ExternalEtcd(ExternalEtcdConfig config, ChannelCredentials tls, boolean isCandidate, InstantSource clock) {
         String addresses = config.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
         contact = new ConnectionState(clock, addresses);
-        members = new MemberChannels(config);
+        members = new MemberChannels(config.endpoints(), tls);
+        this.isCandidate = isCandidate;
         calls = new EtcdClient(members, contact, config.requestLimit());
-        election = new Election(calls, contact, config);
+        cluster = new EtcdCluster(calls, members);
+        election = new Election(calls, cluster, contact, config);
     }
 
     /**
@@ -64,7 +72,27 @@ public final class ExternalEtcd implements Store {
      * @throws StoreException if the cluster does not respond or rejects this server; the call may be retried
      */
     public static ExternalEtcd open(ExternalEtcdConfig config, InstantSource clock) {
-        ExternalEtcd store = new ExternalEtcd(config, clock);
+        return start(new ExternalEtcd(config, ClientTls.credentials(config.tls()), true, clock));
+    }
+
+    /** Opens the embedded etcd of other servers. Its Raft leader is the datastore's leader, so this server never is. */
+    public static ExternalEtcd openEmbedded(
+            ExternalEtcdConfig config, KeyManager identity, TrustManager trust, InstantSource clock) {
+        return start(new ExternalEtcd(
+                config,
+                TlsChannelCredentials.newBuilder()
+                        .keyManager(identity)
+                        .trustManager(trust)
+                        .build(),
+                false,
+                clock));
+    }
+
+    public EtcdCluster cluster() {
+        return cluster;
+    }
+
+    private static ExternalEtcd start(ExternalEtcd store) {
         try {
             store.readBarrier();
         } catch (RuntimeException e) {
@@ -219,7 +247,11 @@ public final class ExternalEtcd implements Store {
 
     @Override
     public void onLeadership(LeadershipListener listener) {
-        election.listen(listener);
+        if (isCandidate) {
+            election.listen(listener);
+        } else {
+            listener.leadership(null);
+        }
     }
 
     @Override

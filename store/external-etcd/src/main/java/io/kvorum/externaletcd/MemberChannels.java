@@ -7,8 +7,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import java.net.URI;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -20,23 +22,47 @@ final class MemberChannels implements AutoCloseable {
 
     private static final int SIGN_OF_LIFE_LIMIT_SECONDS = 5;
 
-    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final ChannelCredentials encrypted;
+
+    /** Guarded by this; empty after closing. */
+    private final Map<URI, ManagedChannel> byEndpoint = new LinkedHashMap<>();
+
+    private volatile List<ManagedChannel> channels;
     private final AtomicInteger current = new AtomicInteger();
 
-    MemberChannels(ExternalEtcdConfig config) {
-        ChannelCredentials encrypted = ClientTls.credentials(config.tls());
-        for (URI endpoint : config.endpoints()) {
-            boolean isEncrypted = "https".equals(endpoint.getScheme());
-            channels.add(NettyChannelBuilder.forAddress(
-                            endpoint.getHost(),
-                            endpoint.getPort(),
-                            isEncrypted ? encrypted : InsecureChannelCredentials.create())
-                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_LIMIT_MILLIS)
-                    .keepAliveTime(SIGN_OF_LIFE_SECONDS, TimeUnit.SECONDS)
-                    .keepAliveTimeout(SIGN_OF_LIFE_LIMIT_SECONDS, TimeUnit.SECONDS)
-                    .maxInboundMessageSize(Integer.MAX_VALUE)
-                    .build());
+    MemberChannels(List<URI> endpoints, ChannelCredentials encrypted) {
+        this.encrypted = encrypted;
+        this.channels = open(endpoints);
+    }
+
+    /** Replaces the endpoints, unless there are none. */
+    synchronized void use(List<URI> endpoints) {
+        if (!endpoints.isEmpty()
+                && !byEndpoint.isEmpty()
+                && !byEndpoint.keySet().equals(Set.copyOf(endpoints))) {
+            List<ManagedChannel> before = channels;
+            byEndpoint.keySet().retainAll(endpoints);
+            channels = open(endpoints);
+            before.stream().filter(channel -> !channels.contains(channel)).forEach(ManagedChannel::shutdownNow);
         }
+    }
+
+    private List<ManagedChannel> open(List<URI> endpoints) {
+        endpoints.forEach(endpoint -> byEndpoint.computeIfAbsent(endpoint, this::connect));
+        return List.copyOf(byEndpoint.values());
+    }
+
+    private ManagedChannel connect(URI endpoint) {
+        boolean isEncrypted = "https".equals(endpoint.getScheme());
+        return NettyChannelBuilder.forAddress(
+                        endpoint.getHost(),
+                        endpoint.getPort(),
+                        isEncrypted ? encrypted : InsecureChannelCredentials.create())
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_LIMIT_MILLIS)
+                .keepAliveTime(SIGN_OF_LIFE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(SIGN_OF_LIFE_LIMIT_SECONDS, TimeUnit.SECONDS)
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .build();
     }
 
     /** A member's position in the endpoint list, and its channel. */
@@ -48,7 +74,8 @@ final class MemberChannels implements AutoCloseable {
 
     Member current() {
         int number = current.get();
-        ManagedChannel channel = channels.get(number);
+        List<ManagedChannel> all = channels;
+        ManagedChannel channel = all.get(number % all.size());
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             // gRPC would wait up to two minutes before it reconnects.
             channel.resetConnectBackoff();
@@ -62,7 +89,8 @@ final class MemberChannels implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        byEndpoint.clear();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

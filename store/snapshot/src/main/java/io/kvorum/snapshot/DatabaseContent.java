@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Presents all keys of a SQL datastore as snapshot content, with their revisions; earlier history is marked as compacted. A SQL
@@ -46,6 +47,11 @@ public final class DatabaseContent implements PointInTimeContent {
      * @throws io.kvorum.store.StoreException if the store cannot be read; the other methods throw it too
      */
     public DatabaseContent(Store store, long sizeBytes, Path scratch) {
+        this(store, sizeBytes, scratch, DatabaseContent::ofSeconds);
+    }
+
+    /** Like the other constructor, for a store whose lease IDs are not TTLs. */
+    public DatabaseContent(Store store, long sizeBytes, Path scratch, Function<LeaseId, Lease> leaseOf) {
         this.store = store;
         this.sizeBytes = sizeBytes;
         this.scratch = scratch;
@@ -53,7 +59,7 @@ public final class DatabaseContent implements PointInTimeContent {
         new KeyScan(store, KeyRange.all(), at).forEach(item -> {
             places.add(new Place(item.modified(), item.key()));
             if (!item.lease().equals(LeaseId.NONE)) {
-                Lease lease = ofSeconds(item.lease());
+                Lease lease = leaseOf.apply(item.lease());
                 leases.put(Lease.keyOf(lease.id()), lease.encode());
             }
         });

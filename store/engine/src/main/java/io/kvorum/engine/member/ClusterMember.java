@@ -15,4 +15,14 @@ public record ClusterMember(
         peerUrls = List.copyOf(peerUrls);
         clientUrls = List.copyOf(clientUrls);
     }
+
+    /** Returns true for a member that has started, but serves no clients. */
+    public boolean isWitness() {
+        return !name.isEmpty() && isEtcdMember() && clientUrls.isEmpty();
+    }
+
+    /** Returns false for a server that uses a datastore on other hosts. */
+    public boolean isEtcdMember() {
+        return !peerUrls.isEmpty();
+    }
 }
