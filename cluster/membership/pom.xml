@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.kvorum</groupId>
+      <artifactId>http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
       <artifactId>mvcc</artifactId>
     </dependency>
     <dependency>
@@ -38,6 +42,10 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>external-etcd</artifactId>
     </dependency>
     <dependency>
       <groupId>io.kvorum</groupId>

@@ -65,8 +65,11 @@ done
 for link in $(ip -o link show master cni0 2>/dev/null | sed 's/^[0-9]*: \([^:@]*\).*/\1/'); do
   ip link delete "$link" 2>/dev/null
 done
-ip link delete cni0 2>/dev/null
-ip link delete flannel.1 2>/dev/null
+# wireguard-go exits when its device is deleted.
+for link in cni0 flannel.1 flannel-v6.1 flannel-wg flannel-wg-v6; do
+  ip link delete "$link" 2>/dev/null
+done
+ip address delete fda9:fe14:a::a/128 dev lo 2>/dev/null
 ip address delete 169.254.20.10/32 dev lo 2>/dev/null
 # Routing loopback addresses to pods is safe only while the Service rules protect it.
 if nft list table ip kvorum-services >/dev/null 2>&1; then
@@ -74,13 +77,16 @@ if nft list table ip kvorum-services >/dev/null 2>&1; then
 fi
 for table in kvorum-services kvorum-policies kvorum-pods kvorum-startup; do
   nft delete table ip "$table" 2>/dev/null
+  nft delete table ip6 "$table" 2>/dev/null
 done
 
 # iptables has two backends, and the plain command uses only one of them.
 filters() {
-  echo iptables
-  ! grep -q . /proc/net/ip_tables_names 2>/dev/null || echo iptables-legacy
-  ! nft list tables 2>/dev/null | grep -Eqx 'table ip (nat|filter)' || echo iptables-nft
+  for family in ip ip6; do
+    echo "${family}tables"
+    ! grep -q . "/proc/net/${family}_tables_names" 2>/dev/null || echo "${family}tables-legacy"
+    ! nft list tables 2>/dev/null | grep -Eqx "table $family (nat|filter)" || echo "${family}tables-nft"
+  done
 }
 
 # Remove the chains of the pod network (cbr0) and the rules that jump to them. Remove portmap's shared chains with their last user.
@@ -110,7 +116,7 @@ for filter in $(filters); do
   remove_host_ports "$filter"
 done
 # iptables leaves its tables behind; a table without rules has no effect.
-for table in 'ip filter' 'ip nat' 'ip6 nat'; do
+for table in 'ip filter' 'ip nat' 'ip6 filter' 'ip6 nat'; do
   nft "list table $table" 2>/dev/null |
     grep -Evq '^[[:space:]]*(table .* \{|chain (INPUT|FORWARD|OUTPUT|PREROUTING|POSTROUTING) \{|type .* policy accept;|\}|)$' ||
     nft "delete table $table" 2>/dev/null

@@ -1,6 +1,7 @@
 package io.kvorum.ingress;
 
 import io.kvorum.client.Json;
+import io.kvorum.model.UrlHost;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -103,7 +104,9 @@ final class EntryPoint {
     void addArguments(Arguments arguments, List<EntryPoint> all, boolean isOnHostNetwork) {
         arguments.add(
                 option("address"),
-                "%s:%d/%s".formatted(listenAddress(isOnHostNetwork), port, protocol.toLowerCase(Locale.ROOT)));
+                "%s:%d/%s"
+                        .formatted(
+                                UrlHost.of(listenAddress(isOnHostNetwork)), port, protocol.toLowerCase(Locale.ROOT)));
         OPTIONS.forEach(key -> arguments.addTree(option(key), values.at(key)));
         // chart versions differ in whether the options below are inside the http section
         for (Values section : List.of(values, values.at("http"))) {

@@ -38,6 +38,9 @@ final class Services {
         ObjectNode spec = manifest.spec().put("type", "LoadBalancer");
         ArrayNode ports = spec.putArray("ports");
         entryPoints.forEach(entryPoint -> ports.addAll(entryPoint.servicePorts(key)));
+        if (key.equals(DEFAULT)) {
+            spec.put("ipFamilyPolicy", "PreferDualStack");
+        }
         SPEC_FIELDS.forEach(field -> service.at(field).copyTo(spec));
         JsonTrees.withoutNulls(JsonTrees.merge(spec, service.at("spec").map()));
         if (spec.path("type").asString("").equals("ClusterIP")) {

@@ -1,27 +1,26 @@
 package io.kvorum.servicelb;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.math.BigInteger;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The IPv4 addresses that can be assigned to Services as virtual IPs. Immutable. */
+/** The addresses that can be assigned to Services as virtual IPs. Immutable. */
 public record AddressPool(List<Range> ranges) {
     public static final AddressPool NONE = new AddressPool(List.of());
-    /** The longest prefix length of a network whose first and last addresses are not host addresses. */
-    private static final int LONGEST_PREFIX_WITH_ENDS = 30;
-
-    private static final int IPV4_BITS = 32;
 
     /** An inclusive range. */
-    public record Range(BigInteger first, BigInteger last) {
-        private Stream<BigInteger> numbers() {
-            return Stream.iterate(first, number -> number.compareTo(last) <= 0, number -> number.add(BigInteger.ONE));
+    public record Range(IpFamily family, BigInteger first, BigInteger last) {
+        private Stream<String> addresses() {
+            return Stream.iterate(first, number -> number.compareTo(last) <= 0, number -> number.add(BigInteger.ONE))
+                    .map(number -> new IpNetwork(number, family.bits(), family.bits()).addressText());
         }
 
-        private boolean contains(BigInteger number) {
-            return first.compareTo(number) <= 0 && number.compareTo(last) <= 0;
+        private boolean contains(IpNetwork address) {
+            return address.family() == family
+                    && first.compareTo(address.address()) <= 0
+                    && address.address().compareTo(last) <= 0;
         }
     }
 
@@ -34,31 +33,31 @@ public record AddressPool(List<Range> ranges) {
      * @throws IllegalArgumentException if a part is invalid; the message names it
      */
     public static AddressPool of(List<String> parts) {
-        return new AddressPool(parts.stream().map(AddressPool::range).toList());
+        return new AddressPool(parts.stream()
+                .map(part -> IpNetwork.cidr(part).map(AddressPool::hosts).orElseGet(() -> range(part)))
+                .toList());
+    }
+
+    /** Omits the first and last addresses of a network that has others. */
+    private static Range hosts(IpNetwork network) {
+        int prefix = network.prefix();
+        BigInteger margin = network.bits() - prefix > 1 ? BigInteger.ONE : BigInteger.ZERO;
+        BigInteger last = network.subnet(1, prefix).address().subtract(BigInteger.ONE);
+        return new Range(network.family(), network.subnet(0, prefix).address().add(margin), last.subtract(margin));
     }
 
     private static Range range(String part) {
-        int dash = part.indexOf('-');
-        Optional<IpNetwork> network = IpNetwork.cidr(part).filter(IpNetwork::isIpv4);
-        if (network.isPresent()) {
-            int prefix = network.get().prefix();
-            BigInteger first = network.get().subnet(0, prefix).address();
-            BigInteger last =
-                    first.add(BigInteger.ONE.shiftLeft(IPV4_BITS - prefix)).subtract(BigInteger.ONE);
-            return prefix > LONGEST_PREFIX_WITH_ENDS
-                    ? new Range(first, last)
-                    : new Range(first.add(BigInteger.ONE), last.subtract(BigInteger.ONE));
-        }
-        Optional<BigInteger> first = number(dash < 0 ? part : part.substring(0, dash));
-        Optional<BigInteger> last = number(part.substring(dash + 1));
-        if (first.isEmpty() || last.isEmpty() || first.get().compareTo(last.get()) > 0) {
+        List<IpNetwork> ends = Stream.of(part.split("-", 2))
+                .map(text -> IpNetwork.address(text.strip()).orElseThrow(() -> new IllegalArgumentException(part)))
+                .toList();
+        var range = new Range(
+                ends.getFirst().family(),
+                ends.getFirst().address(),
+                ends.getLast().address());
+        if (!range.contains(ends.getLast())) {
             throw new IllegalArgumentException(part);
         }
-        return new Range(first.get(), last.get());
-    }
-
-    private static Optional<BigInteger> number(String address) {
-        return IpNetwork.address(address.strip()).filter(IpNetwork::isIpv4).map(IpNetwork::address);
+        return range;
     }
 
     public boolean isEmpty() {
@@ -66,15 +65,18 @@ public record AddressPool(List<Range> ranges) {
     }
 
     public boolean contains(String address) {
-        return number(address)
-                .filter(number -> ranges.stream().anyMatch(range -> range.contains(number)))
+        return IpNetwork.address(address.strip())
+                .filter(parsed -> ranges.stream().anyMatch(range -> range.contains(parsed)))
                 .isPresent();
+    }
+
+    AddressPool in(IpFamily family) {
+        return new AddressPool(
+                ranges.stream().filter(range -> range.family() == family).toList());
     }
 
     /** Returns the addresses in the configured order. */
     Stream<String> addresses() {
-        return ranges.stream()
-                .flatMap(Range::numbers)
-                .map(number -> new IpNetwork(number, IPV4_BITS, IPV4_BITS).addressText());
+        return ranges.stream().flatMap(Range::addresses);
     }
 }

@@ -1,6 +1,6 @@
 package io.kvorum.servicelb;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -8,12 +8,13 @@ import java.util.Set;
  *
  * @param portsOfNodes ports reserved for access to the nodes, which no Service may use
  * @param pool the virtual IPs that the servers announce
- * @param virtualAddress the control plane's virtual IP, held by a running server
+ * @param virtualAddresses the control plane's virtual IP of each family, held by a running server
  * @param hasExternalCloud true if an external cloud controller manager may provide load balancers too
  */
 public record LoadBalancerSettings(
-        Set<Integer> portsOfNodes, AddressPool pool, Optional<String> virtualAddress, boolean hasExternalCloud) {
+        Set<Integer> portsOfNodes, AddressPool pool, List<String> virtualAddresses, boolean hasExternalCloud) {
     public LoadBalancerSettings {
         portsOfNodes = Set.copyOf(portsOfNodes);
+        virtualAddresses = List.copyOf(virtualAddresses);
     }
 }

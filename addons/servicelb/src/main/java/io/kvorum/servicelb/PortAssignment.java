@@ -10,9 +10,12 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.objects.NodeState;
+import io.kvorum.client.objects.ServiceAddresses;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -58,7 +61,7 @@ final class PortAssignment {
     private final boolean isByLabel;
     private final Map<ObjectKey, Set<String>> nodesOfEndpoints;
     private final LoadBalancerSettings offer;
-    private final VirtualAssignment virtual;
+    private final Map<IpFamily, VirtualAssignment> virtual = new EnumMap<>(IpFamily.class);
     private final PortHolders holders = new PortHolders();
 
     /** The internal addresses of the servers, which no agent contributes. */
@@ -69,7 +72,9 @@ final class PortAssignment {
     /** @param services all candidate Services */
     PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, LoadBalancerSettings offer) {
         this.offer = offer;
-        this.virtual = new VirtualAssignment(offer, all, services, holders);
+        for (IpFamily family : IpFamily.values()) {
+            virtual.put(family, new VirtualAssignment(offer, family, all, services, holders));
+        }
         this.serverAddresses = all.stream()
                 .filter(NodeClaims::isServer)
                 .flatMap(node -> NodeClaims.addresses(node, "InternalIP").stream())
@@ -138,13 +143,25 @@ final class PortAssignment {
                         .thenComparing(ObjectKey::of))
                 .forEach(service -> outcomes.put(
                         service,
-                        VirtualAssignment.isMeant(offer.pool(), service) ? virtual.serve(service) : serve(service)));
+                        VirtualAssignment.isMeant(offer.pool(), service) ? serveVirtual(service) : serve(service)));
         return outcomes;
+    }
+
+    /** A dual-stack Service is served if one of its families has an address. */
+    private Outcome serveVirtual(Service service) {
+        List<Outcome> outcomes = ServiceAddresses.families(service).stream()
+                .map(family -> Objects.requireNonNull(virtual.get(family)).serve(service))
+                .toList();
+        List<String> addresses = outcomes.stream()
+                .flatMap(outcome -> outcome.addresses().stream())
+                .toList();
+        return addresses.isEmpty() ? outcomes.getFirst() : new Outcome(addresses, Optional.empty());
     }
 
     private boolean keepsAddress(Service service) {
         return VirtualAssignment.isMeant(offer.pool(), service)
-                ? virtual.present(service).isPresent()
+                ? virtual.values().stream()
+                        .anyMatch(each -> each.present(service).isPresent())
                 : !addresses(service).isEmpty();
     }
 
@@ -164,7 +181,11 @@ final class PortAssignment {
                     Optional.of("port %s is reserved for access to the nodes; use another port for the Service"
                             .formatted(ofNodes.get())));
         }
-        Set<String> addresses = new TreeSet<>(Comparator.comparing(PortAssignment::sortable));
+        List<IpFamily> families = ServiceAddresses.families(service);
+        Set<String> addresses =
+                new TreeSet<>(Comparator.comparingInt((String address) -> families.indexOf(IpFamily.of(address)))
+                        .thenComparing(address ->
+                                IpNetwork.address(address).orElseThrow().address()));
         Set<String> obstacles = new TreeSet<>();
         Set<String> trusted = new HashSet<>();
         for (Node node : nodes) {
@@ -175,19 +196,23 @@ final class PortAssignment {
                             .formatted(busy.get().holder(), busy.get().port(), name(node)));
                 } else {
                     served.computeIfAbsent(name(node), _ -> new ArrayList<>()).addAll(ports);
-                    Optional<String> address = address(node).filter(_ -> isOpen(node, service));
-                    address.ifPresent(addresses::add);
-                    address.filter(_ -> NodeClaims.isServer(node)).ifPresent(trusted::add);
+                    List<String> ofNode = families.stream()
+                            .filter(_ -> isOpen(node, service))
+                            .flatMap(family -> address(node, family).stream())
+                            .toList();
+                    addresses.addAll(ofNode);
+                    trusted.addAll(NodeClaims.isServer(node) ? ofNode : List.of());
                 }
             }
         }
         if (!addresses.isEmpty()) {
             // Services on different nodes may share a port, but not on the virtual IP.
-            offer.virtualAddress()
+            offer.virtualAddresses().stream()
+                    .filter(address -> families.contains(IpFamily.of(address)))
                     .filter(address -> isOpenAtServers(address, service)
                             && holders.assign(PortHolders.virtual(address), service)
                                     .isEmpty())
-                    .ifPresent(trusted::add);
+                    .forEach(trusted::add);
             addresses.addAll(trusted);
         }
         String why = obstacles.isEmpty()
@@ -281,22 +306,15 @@ final class PortAssignment {
     }
 
     /** The node's address for external clients, if it has one. */
-    private Optional<String> address(Node node) {
+    private Optional<String> address(Node node, IpFamily family) {
         return NodeClaims.addresses(node).stream()
                 .filter(address -> IpNetwork.address(address)
-                        .filter(parsed -> parsed.isIpv4() && parsed.isUnicastBeyondHost())
+                        .filter(parsed -> parsed.family() == family && parsed.isUnicastBeyondHost())
                         .isPresent())
                 .filter(address -> NodeClaims.isServer(node)
                         || !(serverAddresses.contains(address)
-                                || offer.virtualAddress().equals(Optional.of(address))))
+                                || offer.virtualAddresses().contains(address)))
                 .findFirst();
-    }
-
-    /** Returns a sort key that orders 10.0.0.9 before 10.0.0.10. */
-    private static String sortable(String address) {
-        return Stream.of(address.split("\\.", -1))
-                .map(part -> "0".repeat(Math.max(0, 3 - part.length())) + part)
-                .reduce("", String::concat);
     }
 
     private static Optional<String> label(ObjectMeta metadata, String name) {

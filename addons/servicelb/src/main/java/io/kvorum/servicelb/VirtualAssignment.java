@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.kvorum.client.objects.AgentAddresses;
 import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.servicelb.PortAssignment.Outcome;
 import java.util.HashSet;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Assigns virtual IPs from the pool. A Service gets the address it requests; otherwise, if it has our load balancer class, its current
+ * Assigns the pool's virtual IPs of one IP family. A Service gets the address it requests; otherwise, if it has our load balancer class, its current
  * address or a free one. Services with different ports may share an address. Single-use and not thread-safe.
  */
 final class VirtualAssignment {
@@ -38,9 +39,14 @@ final class VirtualAssignment {
     private final Set<String> taken = new HashSet<>();
 
     /** @param services all Services, so that an address that one Service requests is never assigned to another Service */
-    VirtualAssignment(LoadBalancerSettings offer, List<Node> nodes, List<Service> services, PortHolders holders) {
+    VirtualAssignment(
+            LoadBalancerSettings offer,
+            IpFamily family,
+            List<Node> nodes,
+            List<Service> services,
+            PortHolders holders) {
         this.offer = offer;
-        this.pool = offer.pool();
+        this.pool = offer.pool().in(family);
         this.holders = holders;
         nodes.forEach(node -> ofNodes.addAll(NodeAddresses.ofServer(node)));
         services.forEach(service -> present(service).ifPresent(taken::add));
@@ -105,7 +111,7 @@ final class VirtualAssignment {
                             ? "no virtual IPs are configured; start the servers with --virtual-ip-pool"
                             : "all addresses of --virtual-ip-pool are in use");
         }
-        if (address.equals(offer.virtualAddress())
+        if (offer.virtualAddresses().contains(address.get())
                 && NodePort.allOf(service).stream()
                         .anyMatch(port -> offer.portsOfNodes().contains(port.number()))) {
             return rejection("the control plane uses a port of the Service on " + address.get());
@@ -125,7 +131,8 @@ final class VirtualAssignment {
 
     /** Returns the virtual IP that the Service has and can keep. */
     Optional<String> present(Service service) {
-        return inStatus(pool, service)
+        return inStatus(offer.pool(), service)
+                .filter(pool::contains)
                 .filter(address -> !ofNodes.contains(address)
                         && named(pool, service).orElse(address).equals(address))
                 .findFirst();

@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Test fixtures: the nodes, Services and pods of a small cluster. */
@@ -22,7 +21,7 @@ final class ClusterFixture {
     private ClusterFixture() {}
 
     static LoadBalancerSettings offer(AddressPool pool) {
-        return new LoadBalancerSettings(Set.of(6443), pool, Optional.empty(), true);
+        return new LoadBalancerSettings(Set.of(6443), pool, List.of(), true);
     }
 
     static Namespace namespace() {

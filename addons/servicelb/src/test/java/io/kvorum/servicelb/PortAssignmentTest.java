@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -52,7 +51,7 @@ class PortAssignmentTest {
     }
 
     private static PortAssignment withVirtualAddress(EndpointSlice... slices) {
-        var offer = new LoadBalancerSettings(Set.of(6443), AddressPool.NONE, Optional.of("10.0.0.100"), false);
+        var offer = new LoadBalancerSettings(Set.of(6443), AddressPool.NONE, List.of("10.0.0.100"), false);
         return new PortAssignment(List.of(server(TILL), server(STORE)), List.of(slices), List.of(), offer);
     }
 

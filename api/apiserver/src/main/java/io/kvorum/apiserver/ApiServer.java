@@ -5,6 +5,7 @@ import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionChain;
 import io.kvorum.apiserver.admission.AdmissionMetrics;
 import io.kvorum.apiserver.admission.dynamic.DynamicAdmissionMetrics;
+import io.kvorum.apiserver.admission.identity.NodeLabels;
 import io.kvorum.apiserver.admission.optional.OptionalPlugins;
 import io.kvorum.apiserver.admission.policy.AdmissionPolicies;
 import io.kvorum.apiserver.admission.policy.PolicyTypeChecks;
@@ -202,9 +203,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         return revokedNodes().rejectsCertificate(node, certificate)
                 && (NodeBinding.of(certificate).isPresent()
                         || objects.find(KnownResources.NODES, "", node)
-                                .filter(found -> found.path("metadata")
-                                        .path("labels")
-                                        .has("node-role.kubernetes.io/control-plane"))
+                                .filter(NodeLabels::isServer)
                                 .isEmpty());
     }
 

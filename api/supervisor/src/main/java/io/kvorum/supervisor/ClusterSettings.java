@@ -3,6 +3,7 @@ package io.kvorum.supervisor;
 import java.net.InetAddress;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.databind.json.JsonMapper;
@@ -11,18 +12,19 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The cluster-wide settings that {@code /v1-k3s/config} returns.
  *
- * @param clusterCidr such as {@code 10.42.0.0/16}
+ * @param clusterCidrs one for each IP family, such as {@code 10.42.0.0/16}
  * @param leadsServices whether nodes run the service proxy
  * @param critical the settings that must be equal on all servers, by flag name without dashes
  */
 public record ClusterSettings(
-        String clusterCidr,
-        String serviceCidr,
-        String clusterDns,
+        List<String> clusterCidrs,
+        List<String> serviceCidrs,
+        List<String> clusterDns,
         String clusterDomain,
         String flannelBackend,
         boolean leadsServices,
         boolean hasBuiltInDns,
+        boolean usesExternalAddresses,
         SortedMap<String, String> critical) {
     /** Fields of the document without the prefix Kvorum use K3s's names. */
     public static final String CRITICAL = "KvorumCriticalFlags";
@@ -36,24 +38,13 @@ public record ClusterSettings(
         critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
     }
 
-    /** Creates the settings of a cluster with the built-in DNS server. */
-    public ClusterSettings(
-            String clusterCidr,
-            String serviceCidr,
-            String clusterDns,
-            String clusterDomain,
-            String flannelBackend,
-            boolean leadsServices,
-            SortedMap<String, String> critical) {
-        this(clusterCidr, serviceCidr, clusterDns, clusterDomain, flannelBackend, leadsServices, true, critical);
-    }
-
     ObjectNode document() {
         ObjectNode document = JsonMapper.shared().createObjectNode();
-        putRange(document, "ClusterIPRange", clusterCidr);
-        putRange(document, "ServiceIPRange", serviceCidr);
-        document.put("ClusterDNS", clusterDns);
-        document.putArray("ClusterDNSs").add(clusterDns);
+        clusterCidrs.forEach(cidr -> putRange(document, "ClusterIPRange", cidr));
+        serviceCidrs.forEach(cidr -> putRange(document, "ServiceIPRange", cidr));
+        document.put("ClusterDNS", clusterDns.getFirst());
+        clusterDns.forEach(document.putArray("ClusterDNSs")::add);
+        document.put("FlannelExternalIP", usesExternalAddresses);
         document.put("ClusterDomain", clusterDomain);
         document.put("FlannelBackend", flannelBackend);
         document.put("DisableNPC", Boolean.parseBoolean(critical.getOrDefault(NO_POLICIES, "false")));
@@ -65,7 +56,7 @@ public record ClusterSettings(
         return document;
     }
 
-    /** Writes a CIDR as Go does, as address and mask, and again as a list. */
+    /** Adds a CIDR to a list as Go does, as address and mask. The first one also has its own field. */
     private static void putRange(ObjectNode document, String name, String cidr) {
         int slash = cidr.indexOf('/');
         String address = cidr.substring(0, slash);
@@ -78,7 +69,7 @@ public record ClusterSettings(
                 .createObjectNode()
                 .put("IP", address)
                 .put("Mask", Base64.getEncoder().encodeToString(mask));
-        document.set(name, range);
-        document.putArray(name + "s").add(range.deepCopy());
+        document.putIfAbsent(name, range);
+        document.withArrayProperty(name + "s").add(range.deepCopy());
     }
 }

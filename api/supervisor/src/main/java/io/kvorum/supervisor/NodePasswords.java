@@ -56,10 +56,12 @@ public final class NodePasswords {
         return find(nodeName).map(secret -> value(secret, JOIN_TOKEN));
     }
 
-    /** Returns true if the Node has the control plane label, which only servers and administrators can set. */
+    /** Returns true if the Node has a server's role label, which only servers and administrators can set. */
     public boolean isServer(String nodeName) throws IOException {
         return cluster.find("/api/v1/nodes/" + nodeName)
-                .filter(node -> node.path("metadata").path("labels").has("node-role.kubernetes.io/control-plane"))
+                .map(node -> node.at("/metadata/labels"))
+                .filter(labels -> labels.has("node-role.kubernetes.io/control-plane")
+                        || labels.has("node-role.kubernetes.io/etcd"))
                 .isPresent();
     }
 

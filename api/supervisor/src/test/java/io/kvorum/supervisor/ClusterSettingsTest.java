@@ -2,6 +2,7 @@ package io.kvorum.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -10,12 +11,14 @@ import tools.jackson.databind.node.ObjectNode;
 class ClusterSettingsTest {
     private static ObjectNode document(Map<String, String> critical) {
         return new ClusterSettings(
-                        "10.42.0.0/16",
-                        "10.43.0.0/16",
-                        "10.43.0.10",
+                        List.of("10.42.0.0/16"),
+                        List.of("10.43.0.0/16"),
+                        List.of("10.43.0.10"),
                         "cluster.local",
                         "vxlan",
                         true,
+                        true,
+                        false,
                         new TreeMap<>(critical))
                 .document();
     }
@@ -23,7 +26,15 @@ class ClusterSettingsTest {
     @Test
     void nodesLearnThatTheServiceProxyIsDisabled() {
         var settings = new ClusterSettings(
-                "10.42.0.0/16", "10.43.0.0/16", "10.43.0.10", "cluster.local", "none", false, new TreeMap<>());
+                List.of("10.42.0.0/16"),
+                List.of("10.43.0.0/16"),
+                List.of("10.43.0.10"),
+                "cluster.local",
+                "none",
+                false,
+                true,
+                false,
+                new TreeMap<>());
 
         assertThat(settings.document().path("DisableKubeProxy").asBoolean()).isTrue();
         assertThat(document(Map.of()).path("DisableKubeProxy").asBoolean()).isFalse();

@@ -78,12 +78,14 @@ class SupervisorTest {
                         new JoinTokens(() -> "for-servers", () -> "for-agents"),
                         new ClusterApi(api, certificates.supervisor()),
                         new ClusterSettings(
-                                "10.42.0.0/16",
-                                "10.43.0.0/16",
-                                "10.43.0.10",
+                                List.of("10.42.0.0/16"),
+                                List.of("10.43.0.0/16"),
+                                List.of("10.43.0.10"),
                                 "cluster.local",
                                 "vxlan",
                                 true,
+                                true,
+                                false,
                                 new TreeMap<>(Map.of("cluster-cidr", "10.42.0.0/16"))),
                         () -> true,
                         new ServingNames() {

@@ -14,6 +14,7 @@ import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.builtin.BuiltInKinds;
+import io.kvorum.model.UrlHost;
 import io.kvorum.model.Version;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.Pem;
@@ -73,7 +74,7 @@ public final class ApiServerFactory {
                 clock,
                 random,
                 new RegistryConfiguration(
-                        List.of(network.serviceCidr().toString()),
+                        network.serviceCidrs(),
                         new RegistryConfiguration.PortRange(network.firstNodePort(), network.lastNodePort()),
                         standard.cache(),
                         apiSettings.eventLifetime(),
@@ -115,7 +116,7 @@ public final class ApiServerFactory {
                         clock,
                         () -> UUID.randomUUID().toString())
                 .with(apiSettings.tokens(), hasEarlierRelease);
-        String address = settings.advertised().getAddress().getHostAddress();
+        String address = UrlHost.of(settings.advertisedAddress());
         int port = settings.advertised().getPort();
         var server = new ApiServer(
                 new ApiServerConfig(
@@ -123,7 +124,7 @@ public final class ApiServerFactory {
                                 .authentication()
                                 .config(Trust.in(certificates.clientAuthorities()), tokens.apiAudiences(), clock),
                         new ClusterIdentity(
-                                settings.network().serviceCidr().addressAt(1),
+                                settings.network().apiServiceAddress(),
                                 port,
                                 new ClusterIdentity.ClientAuthorities(
                                         Pem.encode(certificates.clientAuthorities()),

@@ -6,24 +6,32 @@ import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.http.HttpsServer;
-import io.kvorum.jraft.JRaftLog;
 import io.kvorum.membership.ApiServerAddresses;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.scheduler.SchedulerConfig;
+import io.kvorum.store.Fence;
+import io.kvorum.store.LeaderRole;
 import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -80,14 +88,8 @@ public final class ControlPlane {
      */
     public EmbeddedStoreStartup.Opened openStore(
             ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
-        return openStore(EmbeddedStoreStartup.log(settings, certificates, names, member, origin));
-    }
-
-    /** @param log a log that has not been started */
-    public EmbeddedStoreStartup.Opened openStore(JRaftLog log) {
-        EmbeddedStoreStartup.Opened opened = EmbeddedStoreStartup.start(settings, log, clock);
-        parts.started("store", opened.store()).clusterVersion().start();
-        return opened;
+        return EmbeddedStoreStartup.start(
+                settings, EmbeddedStoreStartup.log(settings, certificates, names, member, origin), parts, clock);
     }
 
     /**
@@ -106,9 +108,8 @@ public final class ControlPlane {
         var api = new ApiServerFactory(settings, apiSettings, certificates, tunnels, metrics, clock);
         Registry registry = parts.started("registry", api.registry(store, seal));
         registry.holdAllKinds();
-        ApiServerAddresses running = parts.started(
-                "API server's lease",
-                servers.announce(settings.advertised().getAddress().getHostAddress()));
+        ApiServerAddresses running =
+                parts.started("API server's lease", servers.announce(settings.advertisedAddress()));
         Audit audit = parts.started("audit log", Audit.open(apiSettings.audit(), clock, metrics));
         return parts.started(
                 "API server",
@@ -117,11 +118,57 @@ public final class ControlPlane {
     }
 
     /**
-     * Runs the controllers and the scheduler whenever this server is the datastore leader.
+     * The cluster-wide work that this server can do.
      *
-     * @param further additional work of the leader
+     * @param membership runs on the datastore's leader, whatever its roles are
      */
-    public void startLeaderTasks(ApiServer api, Store store, Supplier<ApiServerNames> serverNames, LeaderTask further) {
+    public record LeaderWork(Set<LeaderRole> roles, LeaderTask membership, LeaderTask addons) {
+        private LeaderTasks.Duties ofLeader(Consumer<Fence> preparation) {
+            return new LeaderTasks.Duties(roles, preparation, (running, client, informers) -> {
+                membership.begin(running, client, informers);
+                if (roles.contains(LeaderRole.ADDONS)) {
+                    addons.begin(running, client, informers);
+                }
+            });
+        }
+
+        private LeaderTasks.Duties ofElected(LeaderRole role) {
+            return new LeaderTasks.Duties(Set.of(role), _ -> {}, role == LeaderRole.ADDONS ? addons : (_, _, _) -> {});
+        }
+    }
+
+    /** Runs each of this server's roles whenever it is the datastore leader, or is elected for the role. */
+    public void startLeaderTasks(ApiServer api, Store store, Supplier<ApiServerNames> serverNames, LeaderWork work) {
+        var access = new LeaderTasks.ApiAccess(
+                api,
+                certificates.live(certificates.supervisor()),
+                certificates.live(certificates.controllerManager()),
+                certificates.live(certificates.scheduler()));
+        LeaderTasks.Configs configs = leaderConfigs(serverNames);
+        ShutdownStack running = parts.started("controllers and scheduler", new ShutdownStack());
+        Function<LeaderTasks.Duties, LeaderTasks> create = duties ->
+                running.started("leader tasks", new LeaderTasks(access, configs, leaderMetrics, duties, clock));
+        Map<LeaderRole, LeaderTasks> elected = new EnumMap<>(LeaderRole.class);
+        var election = new RoleElection(
+                store,
+                work.roles(),
+                (role, fence) -> elected.computeIfAbsent(role, _ -> create.apply(work.ofElected(role)))
+                        .leadership(fence),
+                new SecureRandom());
+        running.started("elected roles", election::resign);
+        store.onLeadership(election::leadership);
+        store.onLeadership(create.apply(work.ofLeader(election::assign))::leadership);
+        parts.started(
+                "role election",
+                BackgroundTask.named("role-election")
+                        .every(RoleElection.INTERVAL)
+                        .backoff(RoleElection.INTERVAL, RoleElection.INTERVAL)
+                        .expecting(StoreException.class)
+                        .uninterruptible()
+                        .start(election::step));
+    }
+
+    private LeaderTasks.Configs leaderConfigs(Supplier<ApiServerNames> serverNames) {
         ControllersConfig controllers = settings.failOver()
                 .applyTo(ControllersConfig.defaults(
                         certificates.serverCaPem(),
@@ -131,26 +178,14 @@ public final class ControlPlane {
                                 serverNames,
                                 ControllerArguments.signingDuration(
                                         settings.arguments().controllers())),
-                        List.of(settings.network().clusterCidr().toString())));
-        var tasks = parts.started(
-                "controllers and scheduler",
-                new LeaderTasks(
-                        new LeaderTasks.ApiAccess(
-                                api,
-                                certificates.live(certificates.supervisor()),
-                                certificates.live(certificates.controllerManager()),
-                                certificates.live(certificates.scheduler())),
-                        new LeaderTasks.Configs(
-                                ControllerArguments.apply(controllers, settings.arguments()),
-                                new SchedulerConfig(
-                                        SchedulerFile.profiles(
-                                                settings.arguments().scheduler()),
-                                        new SecureRandom(),
-                                        settings.nodeName(),
-                                        new DeviceExpressions())),
-                        leaderMetrics,
-                        further,
-                        clock));
-        store.onLeadership(tasks::leadership);
+                        settings.network().clusterCidrs()))
+                .withServiceCidrs(settings.network().serviceCidrs());
+        return new LeaderTasks.Configs(
+                ControllerArguments.apply(controllers, settings.arguments()),
+                new SchedulerConfig(
+                        SchedulerFile.profiles(settings.arguments().scheduler()),
+                        new SecureRandom(),
+                        settings.nodeName(),
+                        new DeviceExpressions()));
     }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Settings of one server's control plane.
@@ -59,8 +58,13 @@ public record ControlPlaneSettings(
     boolean isClusterAddress(IpNetwork address) {
         IpNetwork own = IpNetwork.of(peer.getAddress());
         return isVirtualAddress.test(address)
-                || Stream.of(network.clusterCidr(), network.serviceCidr())
+                || network.allCidrs().stream()
+                        .map(IpNetwork::parse)
                         .anyMatch(range -> range.contains(address) && !range.contains(own));
+    }
+
+    String advertisedAddress() {
+        return IpNetwork.of(advertised.getAddress()).addressText();
     }
 
     Path storeDirectory() {
@@ -96,6 +100,6 @@ public record ControlPlaneSettings(
     /** @throws io.kvorum.model.OperatorError if an argument of etcd or the controller manager would stop the server */
     public void rejectInvalidComponentArguments() {
         rejectUnfitEtcdArguments();
-        ControllerArguments.rejectInvalid(arguments.controllers(), network.clusterCidr());
+        ControllerArguments.rejectInvalid(arguments.controllers(), network.clusterCidrs());
     }
 }

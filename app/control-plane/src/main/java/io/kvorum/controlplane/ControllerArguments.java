@@ -4,6 +4,7 @@ import io.kvorum.controllers.autoscaler.AutoscalerSettings;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.controllers.manager.OptionalController;
 import io.kvorum.model.GoDuration;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.argument.ArgumentValues;
 import io.kvorum.model.argument.ComponentArgument;
@@ -29,6 +30,9 @@ public final class ControllerArguments {
             ComponentArgument.of("node-cidr-mask-size", "integer", "Prefix length of each node's pod CIDR");
     private static final ComponentArgument MASK_IPV4 =
             ComponentArgument.of("node-cidr-mask-size-ipv4", "integer", "Overrides node-cidr-mask-size");
+    private static final ComponentArgument MASK_IPV6 = ComponentArgument.of(
+                    "node-cidr-mask-size-ipv6", "integer", "Prefix length of each node's IPv6 pod CIDR")
+            .withDefault(64);
 
     private static final ControllersConfig.Tuning DEFAULTS = ControllersConfig.Tuning.DEFAULT;
     private static final String HPA = "horizontal-pod-autoscaler-";
@@ -94,6 +98,7 @@ public final class ControllerArguments {
             ALLOCATE_CIDRS,
             MASK,
             MASK_IPV4,
+            MASK_IPV6,
             TERMINATED_PODS,
             SIGNING_DURATION,
             HPA_PERIOD,
@@ -119,8 +124,11 @@ public final class ControllerArguments {
                 tolerance(arguments),
                 arguments.duration(HPA_CPU_INITIALIZATION),
                 arguments.duration(HPA_READINESS_DELAY));
-        IpNetwork clusterCidr = IpNetwork.parse(config.clusterCidrs().getFirst());
-        return config.withNodeMaskIpv4(nodeMask(arguments, clusterCidr).orElse(config.nodeMaskIpv4()))
+        return config.withNodeMasks(
+                        nodeMask(arguments, config.clusterCidrs(), IpFamily.IPV4)
+                                .orElse(config.nodeMaskIpv4()),
+                        nodeMask(arguments, config.clusterCidrs(), IpFamily.IPV6)
+                                .orElse(config.nodeMaskIpv6()))
                 .withNodeMonitorGrace(grace(arguments).orElse(config.nodeMonitorGrace()))
                 .withTuning(new ControllersConfig.Tuning(
                         terminatedPods(arguments), arguments.duration(MONITOR_PERIOD), autoscaler, disabled));
@@ -168,21 +176,28 @@ public final class ControllerArguments {
     }
 
     /** Validates the arguments that have no check, and so stop every start if they are invalid. */
-    static void rejectInvalid(Map<String, String> values, IpNetwork clusterCidr) {
+    static void rejectInvalid(Map<String, String> values, List<String> clusterCidrs) {
         var arguments = new ArgumentValues(FLAG, values);
-        var _ = nodeMask(arguments, clusterCidr);
+        for (IpFamily family : IpFamily.values()) {
+            var _ = nodeMask(arguments, clusterCidrs, family);
+        }
         var _ = grace(arguments);
     }
 
-    private static Optional<Integer> nodeMask(ArgumentValues arguments, IpNetwork clusterCidr) {
-        ComponentArgument argument = arguments.isSet(MASK_IPV4) ? MASK_IPV4 : MASK;
-        if (!arguments.isSet(argument)) {
+    private static Optional<Integer> nodeMask(ArgumentValues arguments, List<String> clusterCidrs, IpFamily family) {
+        ComponentArgument specific = family.select(MASK_IPV4, MASK_IPV6);
+        boolean isGeneral = !arguments.isSet(specific)
+                && arguments.isSet(MASK)
+                && (family == IpFamily.IPV4 || clusterCidrs.size() == 1);
+        ComponentArgument argument = isGeneral ? MASK : specific;
+        IpNetwork clusterCidr = family.first(clusterCidrs).map(IpNetwork::parse).orElse(null);
+        if (clusterCidr == null || (family == IpFamily.IPV4 && !arguments.isSet(argument))) {
             return Optional.empty();
         }
         String text = arguments.exactText(argument);
         int clusterPrefix = clusterCidr.prefix();
-        int longest = Math.min(30, clusterPrefix + 16);
-        int mask = text.matches("\\d{1,2}") ? Integer.parseInt(text) : -1;
+        int longest = family.select(Math.min(30, clusterPrefix + 16), 126);
+        int mask = text.matches("\\d{1,3}") ? Integer.parseInt(text) : -1;
         if (mask < clusterPrefix || mask > longest) {
             throw arguments.invalid(
                     argument, "from %d to %d for this --cluster-cidr".formatted(clusterPrefix, longest));

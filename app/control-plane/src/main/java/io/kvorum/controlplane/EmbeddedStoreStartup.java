@@ -15,6 +15,7 @@ import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
@@ -53,7 +54,14 @@ public final class EmbeddedStoreStartup {
         return start(settings, log(settings, certificates, names, member, origin), clock);
     }
 
-    static Opened start(ControlPlaneSettings settings, JRaftLog log, InstantSource clock) {
+    /** Starts a member that serves, and adds it to the stack. */
+    public static Opened start(ControlPlaneSettings settings, JRaftLog log, ShutdownStack parts, InstantSource clock) {
+        Opened opened = start(settings, log, clock);
+        parts.started("store", opened.store()).clusterVersion().start();
+        return opened;
+    }
+
+    private static Opened start(ControlPlaneSettings settings, JRaftLog log, InstantSource clock) {
         try {
             return new Opened(open(settings, log, clock), log);
         } catch (MemberRemoved e) {

@@ -6,6 +6,7 @@ import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
 import io.kvorum.membership.MemberIdentity;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.UrlHost;
 import io.kvorum.model.task.StartupProblem;
@@ -91,6 +92,6 @@ public final class EtcdApiStartup {
     }
 
     private static String url(String address, int port) {
-        return "https://" + UrlHost.of(address) + ":" + port;
+        return "https://" + UrlHost.of(IpNetwork.canonical(address)) + ":" + port;
     }
 }

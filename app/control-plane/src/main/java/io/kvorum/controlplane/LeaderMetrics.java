@@ -2,11 +2,17 @@ package io.kvorum.controlplane;
 
 import io.kvorum.client.RestClientMetrics;
 import io.kvorum.scheduler.SchedulerConfig;
+import io.kvorum.store.LeaderRole;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Map;
+import java.util.Set;
 
 /** The metrics of the controllers and the scheduler. They are registered once and shared by all leadership terms. Thread-safe. */
 final class LeaderMetrics {
+    private static final Map<LeaderRole, String> COMPONENTS =
+            Map.of(LeaderRole.CONTROLLERS, "kube-controller-manager", LeaderRole.SCHEDULER, "kube-scheduler");
+
     private final RestClientMetrics requests = new RestClientMetrics();
     private final WorkQueueMetrics queues;
     private final SchedulerMetrics scheduler;
@@ -22,7 +28,7 @@ final class LeaderMetrics {
                 .labelNames("name")
                 .withoutExemplars()
                 .register(registry);
-        setLeading(false);
+        setLeading(Set.of(), false);
     }
 
     RestClientMetrics requests() {
@@ -37,8 +43,9 @@ final class LeaderMetrics {
         return scheduler;
     }
 
-    void setLeading(boolean isLeading) {
-        leading.labelValues("kube-controller-manager").set(isLeading ? 1 : 0);
-        leading.labelValues("kube-scheduler").set(isLeading ? 1 : 0);
+    void setLeading(Set<LeaderRole> roles, boolean isLeading) {
+        // The term of an elected server may end after the same server has become the datastore's leader.
+        COMPONENTS.forEach(
+                (role, name) -> leading.labelValues(name).inc(roles.contains(role) ? (isLeading ? 1 : -1) : 0));
     }
 }

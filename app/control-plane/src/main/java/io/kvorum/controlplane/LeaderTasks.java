@@ -14,17 +14,22 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.scheduler.Scheduler;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.store.Fence;
+import io.kvorum.store.LeaderRole;
+import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the controllers, the scheduler and other tasks only while this server is the datastore leader. Starts and stops them in a
+ * Runs the controllers, the scheduler and other tasks only while this server is the datastore leader, or is elected for them. Starts and stops them in a
  * background task, because the datastore's leadership callback must not block.
  */
 final class LeaderTasks implements AutoCloseable {
@@ -52,6 +57,9 @@ final class LeaderTasks implements AutoCloseable {
     /** The configuration of the controllers and the scheduler. */
     record Configs(ControllersConfig controllers, SchedulerConfig scheduler) {}
 
+    /** @param preparation runs at the start of each term, before any component */
+    record Duties(Set<LeaderRole> roles, Consumer<Fence> preparation, LeaderTask further) {}
+
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration QUIET = Duration.ofSeconds(20);
     private static final Duration FIRST_SETTLING = Duration.ofMillis(250);
@@ -66,14 +74,14 @@ final class LeaderTasks implements AutoCloseable {
     private final ApiAccess access;
     private final Configs configs;
     private final LeaderMetrics metrics;
-    private final LeaderTask further;
+    private final Duties duties;
     private final InstantSource clock;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final BackgroundTask task = BackgroundTask.named("leader-tasks")
             .every(this::untilStart)
             .backoff(RETRY, RETRY.multipliedBy(2))
             .deadline(START_DEADLINE)
-            .expecting(KubernetesClientException.class)
+            .expecting(KubernetesClientException.class, StoreException.class)
             .onPlatformThread()
             .uninterruptible()
             .build(this::followLeadership);
@@ -93,11 +101,11 @@ final class LeaderTasks implements AutoCloseable {
     private long lastChange = System.nanoTime() - QUIET.toNanos() - 1;
     private int recentChanges;
 
-    LeaderTasks(ApiAccess access, Configs configs, LeaderMetrics metrics, LeaderTask further, InstantSource clock) {
+    LeaderTasks(ApiAccess access, Configs configs, LeaderMetrics metrics, Duties duties, InstantSource clock) {
         this.access = access;
         this.configs = configs;
         this.metrics = metrics;
-        this.further = further;
+        this.duties = duties;
         this.clock = clock;
         task.start();
     }
@@ -151,7 +159,10 @@ final class LeaderTasks implements AutoCloseable {
             if (enterStart()) {
                 start(fence);
                 isLeading = true;
-                LOG.atInfo().addKeyValue("term", fence.term()).log("this server leads");
+                LOG.atInfo()
+                        .addKeyValue("term", fence.term())
+                        .addKeyValue("roles", new TreeSet<>(duties.roles()))
+                        .log("this server leads");
             }
         } catch (InterruptedException | RuntimeException e) {
             if (current.equals(latest)) {
@@ -190,8 +201,9 @@ final class LeaderTasks implements AutoCloseable {
     }
 
     private void start(Fence fence) throws InterruptedException {
-        running.started("leader metrics", () -> metrics.setLeading(false));
-        metrics.setLeading(true);
+        duties.preparation().accept(fence);
+        running.started("leader metrics", () -> metrics.setLeading(duties.roles(), false));
+        metrics.setLeading(duties.roles(), true);
         RestClientMetrics requests = metrics.requests();
         KubernetesClient controllerClient = running.started(
                 "controllers' client",
@@ -201,15 +213,24 @@ final class LeaderTasks implements AutoCloseable {
         KubernetesClient supervisorClient = running.started(
                 "supervisor's client", access.clientOf("k3s-supervisor", access.supervisor(), fence, requests));
         Informers informers = running.started("informers", new Informers(controllerClient));
-        var controllers = running.started(
-                "controllers", new ControllerManager(controllerClient, informers, configs.controllers(), clock));
-        controllers.forEachQueue(metrics.queues()::export);
-        var scheduler = running.started(
-                "scheduler",
-                new Scheduler(schedulerClient, informers, configs.scheduler(), metrics.scheduler(), clock));
-        further.begin(running, supervisorClient, informers);
-        controllers.start();
-        scheduler.start();
+        ControllerManager controllers = duties.roles().contains(LeaderRole.CONTROLLERS)
+                ? running.started(
+                        "controllers", new ControllerManager(controllerClient, informers, configs.controllers(), clock))
+                : null;
+        Scheduler scheduler = duties.roles().contains(LeaderRole.SCHEDULER)
+                ? running.started(
+                        "scheduler",
+                        new Scheduler(schedulerClient, informers, configs.scheduler(), metrics.scheduler(), clock))
+                : null;
+        duties.further().begin(running, supervisorClient, informers);
+        if (controllers != null) {
+            controllers.forEachQueue(metrics.queues()::export);
+            controllers.start();
+        }
+        if (scheduler != null) {
+            scheduler.start();
+        }
+        informers.start(Duration.ZERO);
     }
 
     private void end() {

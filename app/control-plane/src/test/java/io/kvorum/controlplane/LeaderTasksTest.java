@@ -7,12 +7,14 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.scheduler.SchedulerConfig;
 import io.kvorum.store.Fence;
+import io.kvorum.store.LeaderRole;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +103,7 @@ class LeaderTasksTest {
                                 List.of("10.42.0.0/16")),
                         SchedulerConfig.defaults(new SecureRandom(), "box", new DeviceExpressions())),
                 new LeaderMetrics(registry),
-                further,
+                new LeaderTasks.Duties(Set.of(LeaderRole.values()), _ -> {}, further),
                 CLOCK);
     }
 }

@@ -21,6 +21,7 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.registry.request.ValueEncryption;
+import io.kvorum.store.LeaderRole;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +32,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 
 /**
  * An in-process control plane without nodes, on free loopback ports, for tests. It needs a directory and no privileges, and
@@ -108,7 +110,7 @@ public final class LocalControlPlane implements AutoCloseable {
         }
         ApiServer apiServer = plane.startApi(
                 store,
-                new EtcdMembership(directory, store, member, api.getPort()),
+                new EtcdMembership(directory, store, member, api.getPort(), true),
                 KubeletTunnels.none(),
                 ValueEncryption.none(),
                 () -> false);
@@ -126,7 +128,11 @@ public final class LocalControlPlane implements AutoCloseable {
             throw new OperatorError("failed to create the cluster's initial objects within %d s; see the log"
                     .formatted(START_LIMIT.toSeconds()));
         }
-        plane.startLeaderTasks(apiServer, store, () -> new ApiServerNames(List.of()), (_, _, _) -> {});
+        plane.startLeaderTasks(
+                apiServer,
+                store,
+                () -> new ApiServerNames(List.of()),
+                new ControlPlane.LeaderWork(Set.of(LeaderRole.values()), (_, _, _) -> {}, (_, _, _) -> {}));
         return new LocalControlPlane(certificates, parts, apiServer, URI.create("https://127.0.0.1:" + api.getPort()));
     }
 

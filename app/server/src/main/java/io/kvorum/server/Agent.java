@@ -49,6 +49,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +66,9 @@ public final class Agent implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Path PASSWORD_FILE = Path.of("/etc/rancher/node/password");
 
-    private final AgentConfig config;
+    /** Replaced when the cluster's IP families become known. */
+    private AgentConfig config;
+
     private final TaskRegistry taskRegistry;
     private final InstantSource clock = InstantSource.system();
     private final long begun = System.nanoTime();
@@ -104,14 +107,10 @@ public final class Agent implements AutoCloseable {
 
     private void startParts() throws InterruptedException {
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
-        JoiningNode node = new JoiningNode(
-                config.node().name(),
-                List.of(config.node().address()),
-                config.server(),
-                config.agentDirectory(),
-                PASSWORD_FILE);
-        RuntimeNetwork lastNetwork =
-                NodeBootstrap.lastSettings(node).map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
+        Optional<ClusterSettings> last = NodeBootstrap.lastSettings(joiningNode());
+        last.ifPresent(known -> config = config.forCluster(known.clusterCidrs()));
+        JoiningNode node = joiningNode();
+        RuntimeNetwork lastNetwork = last.map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));
         ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
@@ -126,6 +125,11 @@ public final class Agent implements AutoCloseable {
         var enrolment = new NodeBootstrap(node, token, authorities, servers, clock, asked);
         NodeCredentials credentials = enrolment.credentials();
         ClusterSettings settings = enrolment.settings(credentials);
+        config = config.forCluster(settings.clusterCidrs());
+        if (!joiningNode().equals(node)) {
+            enrolment = new NodeBootstrap(joiningNode(), token, authorities, servers, clock, asked);
+            credentials = enrolment.credentials();
+        }
         RuntimeNetwork network = RuntimeStartup.network(settings);
         NodeRuntime runtime = network.equals(lastNetwork)
                 ? begun
@@ -151,12 +155,30 @@ public final class Agent implements AutoCloseable {
                             agent)
                     .start(parts, runtime);
         }
-        @Nullable
-        ServerTunnels tunnels = settings.isTunnelled() ? parts.started("tunnels", tunnels(credentials)) : null;
+        followServers(
+                clients.proxy(),
+                balancer,
+                settings.isTunnelled() ? parts.started("tunnels", tunnels(credentials)) : null);
+        parts.started("certificate renewal", new NodeCertificateRenewal(enrolment, credentials))
+                .start();
+        awaitReady(agent);
+    }
+
+    private JoiningNode joiningNode() {
+        return new JoiningNode(
+                config.node().name(),
+                config.node().addresses(),
+                config.server(),
+                config.agentDirectory(),
+                PASSWORD_FILE);
+    }
+
+    private void followServers(
+            KubernetesClient client, @Nullable LoadBalancer balancer, @Nullable ServerTunnels tunnels) {
         if (tunnels != null) {
             tunnels.servers(List.of(ServerAddress.of(config.server())));
         }
-        parts.started("server list", new ServerListWatcher(clients.proxy(), list -> {
+        parts.started("server list", new ServerListWatcher(client, list -> {
                     if (balancer != null) {
                         balancer.servers(list);
                     }
@@ -165,9 +187,6 @@ public final class Agent implements AutoCloseable {
                     }
                 }))
                 .start();
-        parts.started("certificate renewal", new NodeCertificateRenewal(enrolment, credentials))
-                .start();
-        awaitReady(agent);
     }
 
     private void awaitReady(Kubelet agent) throws InterruptedException {
@@ -226,9 +245,12 @@ public final class Agent implements AutoCloseable {
                                 ResolvConfFiles.of(config.node().resolvConf(), config.agentDirectory()),
                                 settings.clusterDns(),
                                 settings.clusterDomain(),
-                                settings.clusterCidr(),
-                                settings.serviceCidr(),
-                                settings.flannelBackend())
+                                settings.clusterCidrs(),
+                                settings.serviceCidrs(),
+                                KubeletStartup.flannel(
+                                        settings.flannelBackend(),
+                                        settings.masqueradesIpv6(),
+                                        settings.usesExternalAddresses()))
                         .with(settings.enforcesPolicies(), settings.leadsServices(), ControlPlaneAddresses.of(config))
                         .withBuiltInDns(settings.hasBuiltInDns()),
                 settings.hasCloudController(),

@@ -14,6 +14,7 @@ import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.store.EmbeddedEtcd;
+import io.kvorum.server.store.RemoteEtcd;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.snapshots.Snapshots;
 import io.kvorum.supervisor.ClusterApi;
@@ -54,12 +55,12 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
                 KubeletStartup.bundledPrograms(),
                 config.snapshots(),
                 store.store(),
-                snapshots instanceof Snapshots ? store::content : null,
+                snapshots instanceof Snapshots || store instanceof RemoteEtcd ? store::content : null,
                 password,
                 new ClusterApi(api, certificates.supervisor()),
                 api::summaries,
                 () -> Server.client("k3s-backup", api, identity),
-                membership::otherServers,
+                membership::otherFullServers,
                 () -> Trust.clientContext(new ClusterCaTrustManager(certificates.serverAuthorities()), identity),
                 clock);
         var backups = new Backups(config.backups(), server, metrics);

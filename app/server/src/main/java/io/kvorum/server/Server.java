@@ -13,11 +13,11 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.DataDirectoryLock;
-import io.kvorum.controlplane.LeaderTask;
 import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.datastore.StorageVersion;
 import io.kvorum.datastore.StoreGuard;
+import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.helmcontroller.HelmChartController;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.Endpoint;
@@ -50,9 +50,11 @@ import io.kvorum.server.packaged.HelmControllerStartup;
 import io.kvorum.server.packaged.PackagedComponents;
 import io.kvorum.server.store.EmbeddedEtcd;
 import io.kvorum.server.store.ExternalDatastore;
+import io.kvorum.server.store.RemoteEtcd;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.snapshots.UpgradeSnapshot;
+import io.kvorum.store.LeaderRole;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
@@ -192,18 +194,19 @@ public final class Server implements AutoCloseable {
         if (config.runsAgent()) {
             ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
         }
-        datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
-        ServerStore store = datastore == null
-                ? new EmbeddedEtcd(config, parts, clock, damage, this::rejectStopRequest)
-                : new ExternalDatastore(config, datastore, parts, clock);
+        ServerStore store = selectStore(damage);
         this.store = store;
         @Nullable ServerNode node = config.runsAgent() ? new ServerNode(config, parts, taskRegistry, clock) : null;
         ServerFiles files = store.prepare();
         logProgress("loaded keys and certificates");
-        var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
-        ClusterMembership membership = store.open(plane, files);
+        @Nullable
+        ControlPlane plane = config.roles().isWitness()
+                ? null
+                : new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
+        ClusterMembership membership = store.open(files);
         logProgress("opened the datastore");
         guard.recordServed(datastore);
+        config.deferredFlags().save();
         if (!isUpgrade
                 || UpgradeSnapshot.save(
                         config.snapshots(),
@@ -213,25 +216,56 @@ public final class Server implements AutoCloseable {
                         clock.instant())) {
             storageVersion.write();
         }
+        if (plane == null) {
+            new Witness(config, parts, taskRegistry, clock)
+                    .start(
+                            (EmbeddedStore) store.store(),
+                            files,
+                            membership,
+                            (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
+        } else {
+            startControlPlane(plane, files, membership, node);
+        }
+        directories.allowReset();
+        // Closed first, so that leadership moves before the other components stop.
+        parts.started("lead", store::handOverLeadership);
+        logProgress("the server is ready");
+    }
+
+    private ServerStore selectStore(@Nullable MemberDamaged damage) {
+        if (config.roles().usesRemoteEtcd()) {
+            return new RemoteEtcd(config, parts, clock);
+        }
+        datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
+        return datastore == null
+                ? new EmbeddedEtcd(config, parts, clock, damage, this::rejectStopRequest)
+                : new ExternalDatastore(config, datastore, parts, clock);
+    }
+
+    private void startControlPlane(
+            ControlPlane plane, ServerFiles files, ClusterMembership membership, @Nullable ServerNode node)
+            throws InterruptedException {
         Serving serving = serve(plane, files, membership);
         logProgress("the API server is listening");
         config.failOver().announce();
         config.failOver().hostSilence().ifPresent(limit -> reportOutages(files.certificates(), serving, limit));
         @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, files.certificates(), serving);
         awaitBootstrap(serving.api());
-        plane.startLeaderTasks(serving.api(), store.store(), serving.names()::reserved, leaderTask(serving));
-        awaitRunningPods(kubelet);
+        plane.startLeaderTasks(serving.api(), serverStore().store(), serving.names()::reserved, leaderWork(serving));
+        if (config.roles()
+                .leaderRoles()
+                .contains(LeaderRole.CONTROLLERS)) { // A first server without them gets no pod CIDR.
+            awaitRunningPods(kubelet);
+        }
         if (node != null) {
             node.registerNodePassword(files.certificates(), serving);
         }
         serving.snapshots().start();
         serving.backups().all().forEach(component -> started(component).start());
-        startAddons(files.certificates(), serving);
+        if (config.roles().servesApi()) {
+            startAddons(files.certificates(), serving);
+        }
         serveMetrics(files.certificates(), serving.api());
-        directories.allowReset();
-        // Closed first, so that leadership moves before the other components stop.
-        parts.started("lead", store::handOverLeadership);
-        logProgress("the server is ready");
     }
 
     private Serving serve(ControlPlane plane, ServerFiles files, ClusterMembership membership) {
@@ -243,7 +277,7 @@ public final class Server implements AutoCloseable {
                 files.secretsKeys(),
                 store,
                 token::password,
-                membership::servers,
+                membership::fullServers,
                 files.member().id().toString(),
                 config.node().name(),
                 clock));
@@ -362,13 +396,14 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private LeaderTask leaderTask(Serving serving) {
+    private ControlPlane.LeaderWork leaderWork(Serving serving) {
         Consumer<String> warning =
                 new NodeWarnings(serving.events(), config.node().name()).withReason(UnreachableMembers.REASON);
-        return (tasks, client, informers) -> {
-            tasks.started("datastore membership", serving.membership().lead(client, informers, warning, clock));
-            new PackagedComponents(config, clock).lead(tasks, client, informers);
-        };
+        return new ControlPlane.LeaderWork(
+                config.roles().leaderRoles(),
+                (tasks, client, informers) -> tasks.started(
+                        "datastore membership", serving.membership().lead(client, informers, warning, clock)),
+                new PackagedComponents(config, clock)::lead);
     }
 
     private void serveMetrics(ServerCertificates certificates, ApiServer api) {

@@ -62,8 +62,9 @@ final class ServerNode {
                 new NodeRoles(
                         supervisor,
                         name,
-                        serving.membership().etcdAnnotations(config.node().address())));
-        if (config.hasBuiltInDns()) {
+                        serving.membership().etcdAnnotations(config.node().address()),
+                        config.roles().servesApi()));
+        if (config.hasBuiltInDns() && config.roles().servesApi()) {
             parts.started(
                             "DNS service",
                             new DnsService(supervisor, config.network().clusterDns()))

@@ -9,6 +9,7 @@ import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.NodeTunnels;
+import io.kvorum.supervisor.RestrictedApi;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.ServingNames;
@@ -46,7 +47,7 @@ record SupervisorFactory(ServerConfig config, ServerCertificates certificates, I
                         tunnels,
                         api.revokedNodes()),
                 routes,
-                api,
+                config.roles().servesApi() ? api : new RestrictedApi(api),
                 clock);
     }
 
@@ -62,13 +63,14 @@ record SupervisorFactory(ServerConfig config, ServerCertificates certificates, I
     private ClusterSettings settings() {
         ClusterNetwork network = config.network();
         return new ClusterSettings(
-                network.clusterCidr().toString(),
-                network.serviceCidr().toString(),
+                network.clusterCidrs(),
+                network.serviceCidrs(),
                 network.clusterDns(),
                 network.clusterDomain(),
                 config.cluster().flannelBackend(),
                 config.cluster().leadsServices(),
                 config.hasBuiltInDns(),
+                config.cluster().usesExternalAddresses(),
                 config.cluster().critical());
     }
 }

@@ -43,7 +43,7 @@ final class VirtualIps implements AutoCloseable {
                 "client", Server.client("virtual-ip", serving.api(), certificates.live(certificates.supervisor())));
         Informers informers = parts.started("informers", new Informers(client));
         AddressPool pool = config.listener().servicePool();
-        ofApi = Stream.ofNullable(config.listener().virtualAddress())
+        ofApi = config.listener().virtualAddresses().stream()
                 .map(InetAddress::ofLiteral)
                 .toList();
         ofServices = pool.isEmpty() ? List::of : new VirtualAddressesInUse(informers, pool, this::update)::now;
@@ -61,8 +61,9 @@ final class VirtualIps implements AutoCloseable {
     }
 
     static boolean areConfigured(ServerConfig config) {
-        return config.listener().virtualAddress() != null
-                || !config.listener().servicePool().isEmpty();
+        return config.roles().servesApi()
+                && (!config.listener().virtualAddresses().isEmpty()
+                        || !config.listener().servicePool().isEmpty());
     }
 
     void followProxyOf(Kubelet started) {

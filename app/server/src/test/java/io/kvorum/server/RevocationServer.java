@@ -77,7 +77,7 @@ final class RevocationServer implements AutoCloseable {
         var etcd = plane.openStore(names, member, origin).store();
         store = etcd;
         assertThat(EmbeddedStoreStartup.awaitLeader(etcd, START_LIMIT)).isTrue();
-        var membership = new EtcdMembership(directory, etcd, member, address.getPort());
+        var membership = new EtcdMembership(directory, etcd, member, address.getPort(), true);
         ApiServer api = plane.startApi(store, membership, KubeletTunnels.none(), ValueEncryption.none(), () -> false);
         cluster = new ClusterApi(api, certificates.supervisor());
         revocations = parts.started(
@@ -90,12 +90,14 @@ final class RevocationServer implements AutoCloseable {
                         new JoinTokens(() -> "for-servers", () -> "for-agents"),
                         cluster,
                         new ClusterSettings(
-                                "10.42.0.0/16",
-                                "10.43.0.0/16",
-                                "10.43.0.10",
+                                List.of("10.42.0.0/16"),
+                                List.of("10.43.0.0/16"),
+                                List.of("10.43.0.10"),
                                 "cluster.local",
                                 "vxlan",
                                 true,
+                                true,
+                                false,
                                 new TreeMap<>()),
                         () -> true,
                         ServingNames.fixed(List.of()),

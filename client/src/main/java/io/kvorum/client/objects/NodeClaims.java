@@ -1,8 +1,8 @@
 package io.kvorum.client.objects;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeSpec;
 import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class NodeClaims {
 
     public static boolean isServer(Node node) {
         Map<String, String> labels = node.getMetadata().getLabels();
-        return labels != null && labels.containsKey(SERVER);
+        return labels != null && (labels.containsKey(SERVER) || labels.containsKey("node-role.kubernetes.io/etcd"));
     }
 
     /** Returns the external and then the internal IP addresses. */
@@ -47,12 +47,20 @@ public final class NodeClaims {
                 .toList();
     }
 
-    /** Returns the primary pod CIDR, without host bits. */
-    public static Optional<IpNetwork> podCidr(@Nullable Node node) {
-        return Optional.ofNullable(node)
-                .map(Node::getSpec)
-                .map(NodeSpec::getPodCIDR)
-                .flatMap(IpNetwork::cidr)
-                .map(cidr -> cidr.subnet(0, cidr.prefix()));
+    /** Returns the pod CIDRs without host bits, the primary one first. */
+    public static List<IpNetwork> podCidrs(@Nullable Node node) {
+        return Stream.ofNullable(node)
+                .flatMap(each -> Stream.ofNullable(each.getSpec()))
+                .flatMap(spec -> Stream.concat(
+                        Stream.ofNullable(spec.getPodCIDR()),
+                        Stream.ofNullable(spec.getPodCIDRs()).flatMap(List::stream)))
+                .distinct()
+                .flatMap(text -> IpNetwork.cidr(text).stream())
+                .map(cidr -> cidr.subnet(0, cidr.prefix()))
+                .toList();
+    }
+
+    public static Optional<IpNetwork> podCidr(@Nullable Node node, IpFamily family) {
+        return podCidrs(node).stream().filter(cidr -> cidr.family() == family).findFirst();
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.client.objects;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.math.BigInteger;
 import java.util.List;
@@ -14,10 +15,12 @@ public final class PodCidrOwners {
     private record Owner(String node, IpNetwork cidr) {}
 
     private final NavigableMap<BigInteger, Owner> byFirstAddress = new TreeMap<>();
+    private final IpFamily family;
 
     public PodCidrOwners(List<Node> nodes, IpNetwork clusterCidr) {
+        this.family = clusterCidr.family();
         for (Node node : nodes.stream().sorted(NodeClaims.PRECEDENCE).toList()) {
-            NodeClaims.podCidr(node)
+            NodeClaims.podCidr(node, family)
                     .filter(cidr -> clusterCidr.contains(cidr) && isFree(cidr))
                     .ifPresent(cidr -> byFirstAddress.put(
                             cidr.address(), new Owner(node.getMetadata().getName(), cidr)));
@@ -40,7 +43,7 @@ public final class PodCidrOwners {
 
     /** Returns true if the Node has a pod CIDR that is not valid. */
     public boolean rejects(Node node) {
-        return NodeClaims.podCidr(node)
+        return NodeClaims.podCidr(node, family)
                 .filter(cidr -> !of(cidr).equals(Optional.of(node.getMetadata().getName())))
                 .isPresent();
     }

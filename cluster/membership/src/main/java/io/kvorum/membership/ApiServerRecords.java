@@ -145,7 +145,7 @@ final class ApiServerRecords implements ApiServerAddresses {
         return others;
     }
 
-    private static JsonNode metadata(Bytes document) {
+    static JsonNode metadata(Bytes document) {
         try {
             return JsonMapper.shared().readTree(document.toByteArray()).path("metadata");
         } catch (JacksonException e) {

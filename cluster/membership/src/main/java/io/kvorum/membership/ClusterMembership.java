@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.supervisor.ServerComponent;
+import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,13 @@ import java.util.function.Consumer;
 
 /** The servers of a cluster, and how they join and leave. The implementation depends on the datastore. */
 public interface ClusterMembership extends ServerComponent {
-    /** All servers, including this one. They must agree on the secrets encryption keys. */
+    /** All servers, including this one and the witnesses. */
     List<ClusterMember> servers();
+
+    /** The servers that read API objects, and so must agree on the secrets encryption keys. */
+    default List<ClusterMember> fullServers() {
+        return servers().stream().filter(server -> !server.isWitness()).toList();
+    }
 
     /** Returns true if a server has this node name, even if it has no Node. */
     default boolean hasServer(String node) {
@@ -22,6 +28,23 @@ public interface ClusterMembership extends ServerComponent {
 
     /** Returns the sorted URLs of the other servers, such as {@code https://10.0.0.2:6443}. */
     List<String> otherServers();
+
+    /** Like {@link #otherServers}, without the witnesses. */
+    default List<String> otherFullServers() {
+        List<String> witnesses = servers().stream()
+                .filter(ClusterMember::isWitness)
+                .map(ClusterMembership::host)
+                .toList();
+        return otherServers().stream()
+                .filter(url -> !witnesses.contains(URI.create(url).getHost()))
+                .toList();
+    }
+
+    /** Returns the host of a server of embedded etcd, as in a URL. */
+    static String host(ClusterMember server) {
+        return URI.create((server.isEtcdMember() ? server.peerUrls() : server.clientUrls()).getFirst())
+                .getHost();
+    }
 
     /** The addresses at which servers serve the etcd API, such as {@code 10.0.0.2}; empty with an external datastore. */
     List<String> etcdAddresses();

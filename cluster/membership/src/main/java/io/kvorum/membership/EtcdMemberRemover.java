@@ -37,7 +37,7 @@ record EtcdMemberRemover(EmbeddedStore store) implements MemberRemoval.Departure
      */
     private boolean isHandedOn(MemberId self, String node) {
         Optional<ClusterMember> next = store.members().all().stream()
-                .filter(one -> !one.id().equals(self) && !one.isLearner())
+                .filter(one -> !one.id().equals(self) && !one.isLearner() && !one.isWitness())
                 .findFirst();
         if (next.isEmpty()) {
             LOG.atWarn().addKeyValue("node", node).addKeyValue("member", self).log("not removing the only etcd member");

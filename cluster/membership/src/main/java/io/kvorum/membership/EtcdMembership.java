@@ -13,6 +13,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Membership for embedded etcd: admits joining servers and records the addresses of the others. */
 public final class EtcdMembership implements ClusterMembership {
@@ -20,13 +22,16 @@ public final class EtcdMembership implements ClusterMembership {
     private final EmbeddedStore store;
     private final MemberIdentity self;
     private final int apiPort;
+    private final boolean servesApi;
     private final ShutdownStack parts = new ShutdownStack();
 
     /**
      * @param serverDirectory {@code <data-dir>/server}
      * @param apiPort the port on which the servers listen
      */
-    public EtcdMembership(Path serverDirectory, EmbeddedStore store, MemberIdentity self, int apiPort) {
+    public EtcdMembership(
+            Path serverDirectory, EmbeddedStore store, MemberIdentity self, int apiPort, boolean servesApi) {
+        this.servesApi = servesApi;
         this.serverDirectory = serverDirectory;
         this.store = store;
         this.self = self;
@@ -50,12 +55,19 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public List<ClusterMember> servers() {
-        return store.members().all();
+        return Stream.concat(store.members().all().stream(), ApiServerLeases.serversWithoutMember(store).stream())
+                .toList();
     }
 
     @Override
     public List<String> otherServers() {
-        return KnownServersFile.otherServers(store, self, apiPort);
+        return Stream.concat(
+                        KnownServersFile.otherServers(store, self, apiPort).stream(),
+                        ApiServerLeases.serversWithoutMember(store).stream()
+                                .flatMap(server -> server.clientUrls().stream()))
+                .sorted()
+                .distinct()
+                .toList();
     }
 
     @Override
@@ -65,7 +77,14 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public ApiServerAddresses announce(String address) {
-        return new ApiServerLeases(store, address, new SecureRandom());
+        return servesApi
+                ? new ApiServerLeases(
+                        store,
+                        new LeaseClient.Local(store),
+                        address,
+                        JsonMapper.shared().createObjectNode(),
+                        new SecureRandom())
+                : () -> ApiServerLeases.addresses(store);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.kvorum.membership;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,10 @@ public record JoinSettings(
         @Nullable String token,
         @Nullable String agentToken,
         SortedMap<String, String> critical) {
+    /** The critical flags of a witness, on which none of the cluster's flags has an effect. */
+    public static final SortedMap<String, String> OF_WITNESS =
+            Collections.unmodifiableSortedMap(new TreeMap<>(Map.of("witness", "true")));
+
     public JoinSettings {
         critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
     }

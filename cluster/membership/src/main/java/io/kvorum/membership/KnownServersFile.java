@@ -105,7 +105,7 @@ public final class KnownServersFile implements AutoCloseable {
     /** The peer addresses of the etcd members, such as {@code 10.0.0.2}. */
     public static List<String> storeAddresses(EmbeddedStore store) {
         return store.members().all().stream()
-                .filter(member -> !member.isLearner())
+                .filter(member -> !member.isLearner() && !member.isWitness())
                 .map(ClusterMember::peerUrls)
                 .flatMap(List::stream)
                 .map(url -> URI.create(url).getHost().replaceAll("[\\[\\]]", ""))

@@ -1,5 +1,7 @@
 package io.kvorum.membership;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.MemberId;
@@ -108,6 +110,12 @@ public final class MemberDiscovery implements AutoCloseable {
         NetworkInterface link = NetworkInterface.getByInetAddress(address);
         if (link == null || link.isLoopback()) {
             return Optional.empty();
+        }
+        if (IpNetwork.of(address).family() == IpFamily.IPV6) {
+            // IPv6 has the group of all nodes instead.
+            return link.supportsMulticast()
+                    ? Optional.of(InetAddress.ofLiteral("ff02::1%" + link.getIndex()))
+                    : Optional.empty();
         }
         for (InterfaceAddress each : link.getInterfaceAddresses()) {
             if (each.getAddress().equals(address) && each.getNetworkPrefixLength() < POINT_TO_POINT) {

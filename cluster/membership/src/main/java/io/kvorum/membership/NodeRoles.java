@@ -22,11 +22,13 @@ public final class NodeRoles implements AutoCloseable {
 
     private final KubernetesClient client;
     private final String nodeName;
+    private final boolean servesApi;
     private final Map<String, String> etcdAnnotations;
     private final BackgroundTask task;
 
     /** @param etcdAnnotations describe the server's etcd member; empty for none */
-    public NodeRoles(KubernetesClient client, String nodeName, Map<String, String> etcdAnnotations) {
+    public NodeRoles(KubernetesClient client, String nodeName, Map<String, String> etcdAnnotations, boolean servesApi) {
+        this.servesApi = servesApi;
         this.client = client;
         this.nodeName = nodeName;
         this.etcdAnnotations = new TreeMap<>(etcdAnnotations);
@@ -57,11 +59,14 @@ public final class NodeRoles implements AutoCloseable {
         boolean isEtcdRight = etcdAnnotations.isEmpty()
                 ? !labels.containsKey(ETCD) && !annotations.containsKey(MemberRemoval.MEMBER_ANNOTATION)
                 : "true".equals(labels.get(ETCD)) && annotations.entrySet().containsAll(etcdAnnotations.entrySet());
-        return isEtcdRight && "true".equals(labels.get(CONTROL_PLANE));
+        return isEtcdRight && "true".equals(labels.get(CONTROL_PLANE)) == servesApi;
     }
 
     private Node withRoles(Node node) {
         var builder = new NodeBuilder(node).editMetadata().addToLabels(CONTROL_PLANE, "true");
+        if (!servesApi) {
+            builder.removeFromLabels(CONTROL_PLANE);
+        }
         if (etcdAnnotations.isEmpty()) {
             builder.removeFromLabels(ETCD);
             builder.removeFromAnnotations(MemberRemoval.MEMBER_ANNOTATION);

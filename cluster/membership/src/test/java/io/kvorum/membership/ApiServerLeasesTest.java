@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 class ApiServerLeasesTest {
     @TempDir
@@ -39,7 +40,12 @@ class ApiServerLeasesTest {
             announce(store, "10.0.0.2", lease);
             announce(store, "10.0.0.3", LeaseId.NONE);
 
-            try (var servers = new ApiServerLeases(store, "10.0.0.1", new Random(1))) {
+            try (var servers = new ApiServerLeases(
+                    store,
+                    new LeaseClient.Local(store),
+                    "10.0.0.1",
+                    JsonMapper.shared().createObjectNode(),
+                    new Random(1))) {
                 assertThat(servers.all()).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
             }
         }

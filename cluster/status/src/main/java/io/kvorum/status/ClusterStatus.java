@@ -107,7 +107,7 @@ public record ClusterStatus(
     /**
      * A server.
      *
-     * @param role {@code leader}, {@code follower} or {@code learner}
+     * @param role {@code leader}, {@code follower}, {@code learner}, {@code witness}, or {@code control-plane} without an etcd member
      * @param lagEntries the number of committed entries that it has not applied, if known
      * @param tasks its background tasks that are not healthy; null if it is unreachable or runs an earlier release
      */

@@ -1,5 +1,8 @@
 package io.kvorum.status;
 
+import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.model.IpNetwork;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,34 @@ public interface DatastoreProbe {
             @Nullable String problem) {}
 
     /** A server. {@code isLeader} is the local server's view, obtained without querying the server described. */
-    record Member(String name, String address, boolean isSelf, boolean isLearner, boolean isLeader) {}
+    record Member(String name, String address, boolean isSelf, boolean isLearner, boolean isLeader, Kind kind) {
+        public Member(String name, String address, boolean isSelf, boolean isLearner, boolean isLeader) {
+            this(name, address, isSelf, isLearner, isLeader, Kind.FULL);
+        }
+
+        /** Converts a server of embedded etcd. A member that has not started has no name, and no vote yet. */
+        static Member of(ClusterMember server, @Nullable String ownName, boolean isLeader) {
+            String address = IpNetwork.canonical(ClusterMembership.host(server).replaceAll("[\\[\\]]", ""));
+            if (ownName == null && server.name().isEmpty()) {
+                return new Member(address, address, false, !isLeader, isLeader);
+            }
+            Kind kind = server.isWitness() ? Kind.WITNESS : server.isEtcdMember() ? Kind.FULL : Kind.WITHOUT_ETCD;
+            return new Member(
+                    ownName == null ? server.name().replaceFirst("-[0-9a-f]{8}$", "") : ownName,
+                    address,
+                    ownName != null,
+                    server.isLearner(),
+                    isLeader,
+                    kind);
+        }
+    }
+
+    /** A server's part in the datastore. */
+    enum Kind {
+        FULL,
+        WITNESS,
+        WITHOUT_ETCD
+    }
 
     /** The datastore's size and quota, each null if there is none, and one sentence for each alarm that blocks writes. */
     record Usage(@Nullable Long sizeBytes, @Nullable Long quotaBytes, List<String> alarms) {

@@ -9,10 +9,10 @@ import io.kvorum.raft.MemberId;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
 import io.kvorum.store.StoreException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reads the state of embedded etcd from this server's member. Thread-safe. */
 public final class EtcdProbe implements DatastoreProbe {
@@ -20,8 +20,10 @@ public final class EtcdProbe implements DatastoreProbe {
 
     private final EmbeddedStore store;
     private final String nodeName;
+    private final Supplier<List<ClusterMember>> servers;
 
-    public EtcdProbe(EmbeddedStore store, String nodeName) {
+    public EtcdProbe(EmbeddedStore store, String nodeName, Supplier<List<ClusterMember>> servers) {
+        this.servers = servers;
         this.store = store;
         this.nodeName = nodeName;
     }
@@ -50,26 +52,12 @@ public final class EtcdProbe implements DatastoreProbe {
     @Override
     public List<Member> members(List<NodeState> nodes) {
         MemberId leader = store.leadership().leader();
-        return store.members().all().stream()
-                .map(member -> member(member, member.id().equals(leader)))
+        return servers.get().stream()
+                .map(member -> Member.of(
+                        member,
+                        member.id().equals(store.maintenance().self()) ? nodeName : null,
+                        member.id().equals(leader)))
                 .toList();
-    }
-
-    /** Converts an etcd member. A member that has not started has no name, and no vote yet. */
-    private Member member(ClusterMember member, boolean isLeader) {
-        boolean isSelf = member.id().equals(store.maintenance().self());
-        String address = member.peerUrls().stream()
-                .findFirst()
-                .map(url -> URI.create(url).getHost())
-                .orElse("")
-                .replaceAll("[\\[\\]]", "");
-        if (isSelf) {
-            return new Member(nodeName, address, true, member.isLearner(), isLeader);
-        }
-        return member.name().isEmpty()
-                ? new Member(address, address, false, !isLeader, isLeader)
-                : new Member(
-                        member.name().replaceFirst("-[0-9a-f]{8}$", ""), address, false, member.isLearner(), isLeader);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.kvorum.status;
 
 import java.util.List;
 
-/** Counts the servers that vote: all of them except learners. */
+/** Counts the servers that vote: all of them except learners and those without an etcd member. */
 record ServerCount(int voters, int reachable, int connected) {
     ServerCount(List<Observation.Server> servers) {
         this(
@@ -16,7 +16,7 @@ record ServerCount(int voters, int reachable, int connected) {
     }
 
     private static boolean isVoter(Observation.Server server) {
-        return !server.member().isLearner();
+        return !server.member().isLearner() && server.member().kind() != DatastoreProbe.Kind.WITHOUT_ETCD;
     }
 
     int majority() {

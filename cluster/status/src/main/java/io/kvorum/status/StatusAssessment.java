@@ -128,7 +128,9 @@ final class StatusAssessment {
     }
 
     private boolean isLeader(Observation.Server server) {
-        if (seen.datastore().isReplicated()) {
+        boolean hasOwnView = servers.stream()
+                .noneMatch(each -> each.member().isSelf() && each.member().kind() == DatastoreProbe.Kind.WITHOUT_ETCD);
+        if (seen.datastore().isReplicated() && hasOwnView) {
             return seen.outage() == null && server.member().isLeader();
         }
         return server.report() != null && server.report().replica().isLeader();
@@ -156,7 +158,11 @@ final class StatusAssessment {
         if (isLeader(server)) {
             return "leader";
         }
-        return server.member().isLearner() ? "learner" : "follower";
+        return switch (server.member().kind()) {
+            case FULL -> server.member().isLearner() ? "learner" : "follower";
+            case WITNESS -> "witness";
+            case WITHOUT_ETCD -> "control-plane";
+        };
     }
 
     private Optional<HealthProblem> problem(Observation.Server server) {

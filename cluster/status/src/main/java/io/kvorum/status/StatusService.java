@@ -79,7 +79,7 @@ public final class StatusService implements ServerComponent {
         this.snapshots = snapshots;
         this.tasks = tasks;
         this.clock = clock;
-        this.nextExpiry = new CachedValue<>(this::readNextExpiry, CERTIFICATE_LIFETIME, System::nanoTime);
+        this.nextExpiry = nextExpiry(server.dataDirectory(), clock);
         ServerCertificates certificates = server.certificates();
         var identity = certificates.live(certificates.supervisor());
         Supplier<SSLContext> tls = new CachedValue<>(
@@ -129,7 +129,7 @@ public final class StatusService implements ServerComponent {
                         exchange -> respond(exchange, report().json())));
     }
 
-    private static void respond(Exchange exchange, JsonNode document) throws IOException {
+    static void respond(Exchange exchange, JsonNode document) throws IOException {
         exchange.respond(200, "application/json", document.toString().getBytes(StandardCharsets.UTF_8));
     }
 
@@ -149,9 +149,13 @@ public final class StatusService implements ServerComponent {
                 server.unsupportedSettings());
     }
 
-    private Optional<Certificate> readNextExpiry() {
+    static Supplier<Optional<Certificate>> nextExpiry(Path dataDirectory, InstantSource clock) {
+        return new CachedValue<>(() -> readNextExpiry(dataDirectory, clock), CERTIFICATE_LIFETIME, System::nanoTime);
+    }
+
+    private static Optional<Certificate> readNextExpiry(Path dataDirectory, InstantSource clock) {
         try {
-            return new CertificateReport(server.dataDirectory())
+            return new CertificateReport(dataDirectory)
                     .lines(List.of(), clock.instant()).stream()
                             .min(Comparator.comparing(CertificateReport.Line::ends))
                             .map(line -> new Certificate(

@@ -1,7 +1,6 @@
 package io.kvorum.kubelet;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
@@ -11,8 +10,9 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.meter.ProxyMeters;
 import io.kvorum.kubelet.server.metrics.ComponentMetrics;
 import io.kvorum.kubelet.server.metrics.ProxyMetricsListener;
-import io.kvorum.model.IpNetwork;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.StartupProblem;
 import io.kvorum.network.ActualEndpoints;
 import io.kvorum.network.AddressRequests;
 import io.kvorum.network.BridgeNetwork;
@@ -22,6 +22,7 @@ import io.kvorum.network.PodForwarding.Masquerading;
 import io.kvorum.network.dns.ClusterDns;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.dns.DnsScope;
+import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.NodeOverlay;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.network.policy.NetworkPolicies;
@@ -29,36 +30,30 @@ import io.kvorum.network.proxy.DnsRedirect;
 import io.kvorum.network.proxy.ProxyConfig;
 import io.kvorum.network.proxy.ServiceProxy;
 import io.kvorum.network.proxy.TrafficGate;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
  * The kubelet's component that sets up the pod network: forwarding, the bridge, the overlay, cluster DNS, the service proxy and network
  * policies. One owner starts and closes it; any thread may read it or wait for it.
  */
 final class PodNetworking implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PodNetworking.class);
-    private static final Pattern SUBNET = Pattern.compile("\"subnet\": *\"([^\"]+)\"");
-    /** The usual MTU of the pod network, which allows for the VXLAN header on links with an MTU of 1500. */
-    private static final int USUAL_MTU_BYTES = 1450;
 
     private final KubeletConfig config;
     private final ObjectApi api;
     private final KubernetesClient proxyClient;
     private final Informer<Node> nodes;
     private final Optional<NetworkPolicies> policies;
-    private final LocalPods localPods = new LocalPods();
+    private final LocalPods localPods;
+    private final PodBridge bridge;
+    private final List<PodForwarding> forwardings = new ArrayList<>();
+    private final List<NodeOverlay> overlays = new ArrayList<>();
     private final AddressRequests addressRequests;
     private final ProxyMeters proxyMeters;
     private final TrafficGate gate;
@@ -73,37 +68,24 @@ final class PodNetworking implements AutoCloseable {
     PodNetworking(KubeletContext context, KubernetesClient proxyClient, NodeRegistration registration) {
         this.config = context.config();
         this.api = context.api();
+        this.localPods = new LocalPods(config.families());
         this.proxyClient = proxyClient;
         this.addressRequests = new AddressRequests(config.paths().run().resolve("pod-addresses"), localPods);
         Informers informers = context.proxyInformers();
         this.nodes = informers.of(Node.class);
-        this.policies = config.network().enforcesPolicies()
-                ? Optional.of(parts.started(
-                        "network policies",
-                        new NetworkPolicies(
-                                informers,
-                                proxyClient,
-                                context.nodeName(),
-                                localPods,
-                                config.network()
-                                        .overlay()
-                                        .map(_ ->
-                                                IpNetwork.parse(config.network().clusterCidr())),
-                                context.events())))
-                : Optional.empty();
-        PodForwarding forwarding = parts.started(
-                "pod forwarding",
-                new PodForwarding(
-                        config.network().clusterCidr(), hasOwnNetwork() ? Masquerading.HERE : Masquerading.ELSEWHERE));
+        this.policies = config.network().enforcesPolicies() ? Optional.of(createPolicies(context)) : Optional.empty();
+        this.bridge =
+                parts.started("pod bridge", new PodBridge(config, createOverlays(informers), addressRequests, nodes));
         this.dnsScope = new DnsScope(
-                informers, config.network().hasBuiltInDns(), config.network().clusterDnsAddress());
-        this.proxyMeters = new ProxyMeters(context.clock());
-        this.gate = parts.started("traffic gate", new TrafficGate(informers, api.client(), context.nodeName()));
+                informers, config.network().hasBuiltInDns(), config.network().clusterDnsAddresses());
+        this.proxyMeters = new ProxyMeters(localPods.family(), context.clock());
+        this.gate = parts.started(
+                "traffic gate", new TrafficGate(informers, api.client(), context.nodeName(), localPods.family()));
         this.proxy = parts.started(
                 "service proxy",
                 new ServiceProxy(
                         new ServiceProxy.Sources(informers, localPods, gate),
-                        proxyConfig(),
+                        config.families().stream().map(this::proxyConfig).toList(),
                         context.events(),
                         proxyMeters,
                         context.clock()));
@@ -115,22 +97,74 @@ final class PodNetworking implements AutoCloseable {
                         proxyClient,
                         dnsConfig(),
                         context.clock()));
-        Optional<NodeOverlay> overlay = overlayConfig()
-                .map(each -> parts.started("overlay", new NodeOverlay(informers, api, each, forwarding)));
+
         this.startup = new StartupSequence("pod-network-startup")
                 .then(this::detectBoot)
                 .then(this::removeDisabledPolicies)
-                .then(forwarding::start)
+                .then(() -> forwardings.forEach(PodForwarding::start))
                 .then(this::restorePodCidr)
                 .await(registration::awaitKnown)
                 .until(this::configurePodCidr)
                 .list(informers)
-                .then(() -> overlay.ifPresent(NodeOverlay::start))
+                .then(this::startOverlays)
                 .then(() -> startDns(dns))
                 .then(proxy::start)
                 .then(() -> policies.ifPresent(NetworkPolicies::start))
                 .then(running::countDown)
                 .then(this::serveProxyMetrics);
+    }
+
+    private NetworkPolicies createPolicies(KubeletContext context) {
+        List<String> clusterCidrs = hasOwnNetwork() ? config.network().clusterCidrs() : List.of();
+        return parts.started(
+                "network policies",
+                new NetworkPolicies(
+                        context.proxyInformers(),
+                        proxyClient,
+                        context.nodeName(),
+                        localPods,
+                        clusterCidrs,
+                        context.events()));
+    }
+
+    /** Creates the forwarding and the overlay of each IP family. */
+    private List<OverlayConfig> createOverlays(Informers informers) {
+        List<OverlayConfig> configs = new ArrayList<>();
+        for (IpFamily family : config.families()) {
+            Optional<FlannelSettings> flannel = config.network().overlay();
+            Optional<OverlayConfig> overlay = flannel.map(each -> overlayConfig(each, family));
+            Masquerading masquerading = flannel.map(each -> family == IpFamily.IPV4 || each.masqueradesIpv6()
+                            ? Masquerading.HERE
+                            : Masquerading.NOWHERE)
+                    .orElse(Masquerading.ELSEWHERE);
+            var forwarding = new PodForwarding(
+                    clusterCidr(family),
+                    masquerading,
+                    overlay.map(OverlayConfig::guardRules).orElse(""));
+            forwardings.add(parts.started("pod forwarding", forwarding));
+            overlay.ifPresent(each -> {
+                configs.add(each);
+                overlays.add(parts.started("overlay", new NodeOverlay(informers, api, each, forwarding)));
+            });
+        }
+        return configs;
+    }
+
+    private void startOverlays() {
+        overlays.forEach(NodeOverlay::start);
+        if (hasOwnNetwork()) {
+            bridge.start();
+        }
+        for (IpFamily family : IpFamily.allOf(config.network().clusterCidrs())) {
+            if (family.first(config.identity().addresses()).isEmpty()) {
+                parts.started(
+                        "address report",
+                        StartupProblem.report(
+                                "node-address",
+                                family.toString(),
+                                "--cluster-cidr has this IP family, but neither --node-ip nor the host had such an address"));
+            }
+        }
     }
 
     /** Call it before the kubelet listens. */
@@ -191,53 +225,34 @@ final class PodNetworking implements AutoCloseable {
     }
 
     private void detectBoot() {
-        if (!BridgeNetwork.exists() && !ServiceProxy.hasRules()) {
+        if (!BridgeNetwork.exists() && !ServiceProxy.hasRules(localPods.family())) {
             localPods.markStartedWithoutPods();
         }
     }
 
     private void removeDisabledPolicies() {
         if (policies.isEmpty()) {
-            NetworkPolicies.removeRules();
+            config.families().forEach(NetworkPolicies::removeRules);
         }
     }
 
-    /** After a reboot without a reachable server, static pods use the previous pod CIDR. */
+    /** Lets static pods start without a server. */
     private void restorePodCidr() {
-        if (!hasOwnNetwork()) {
+        if (!hasOwnNetwork() || bridge.restore()) {
             configured.countDown();
-            return;
-        }
-        Path configuration = config.paths().cniConfig().resolve("10-kvorum.conflist");
-        try {
-            Matcher range = SUBNET.matcher(Files.readString(configuration));
-            if (range.find()) {
-                configureBridge(range.group(1));
-            }
-        } catch (NoSuchFileException first) {
-            LOG.atDebug().log("the node has no pod CIDR yet");
-        } catch (IOException | RuntimeException failure) {
-            LOG.atWarn().addKeyValue("reason", failure.getMessage()).log("failed to restore the previous pod network");
         }
     }
 
     /** Returns false while the Node has no pod CIDR. */
     private boolean configurePodCidr() {
-        if (!hasOwnNetwork()) {
-            return true;
+        boolean isDone = !hasOwnNetwork()
+                || api.find(Node.class, ObjectKey.ofCluster(config.identity().name()))
+                        .map(bridge::configure)
+                        .orElse(false);
+        if (isDone) {
+            configured.countDown();
         }
-        Optional<String> podCidr = api.find(
-                        Node.class, ObjectKey.ofCluster(config.identity().name()))
-                .map(Node::getSpec)
-                .map(NodeSpec::getPodCIDR);
-        podCidr.ifPresent(this::configureBridge);
-        return podCidr.isPresent();
-    }
-
-    private void configureBridge(String podCidr) {
-        new BridgeNetwork(config.paths().cniConfig(), config.paths().cniPlugins(), podMtuBytes(), addressRequests)
-                .setUp(podCidr);
-        configured.countDown();
+        return isDone;
     }
 
     /** Serves the metrics of the built-in service proxy. If that proxy is disabled, leaves the port free for another proxy. */
@@ -258,44 +273,55 @@ final class PodNetworking implements AutoCloseable {
         return config.network().overlay().isPresent();
     }
 
-    private Optional<OverlayConfig> overlayConfig() {
-        KubeletConfig.Network network = config.network();
-        return network.overlay()
-                .map(backend -> new OverlayConfig(
-                        config.identity().name(), config.identity().address(), network.clusterCidr(), backend));
+    private OverlayConfig overlayConfig(FlannelSettings flannel, IpFamily family) {
+        String publicAddress = family.first(config.identity().externalAddresses())
+                .filter(_ -> flannel.usesExternalAddresses())
+                .orElse(nodeAddress(family));
+        return new OverlayConfig(
+                config.identity().name(),
+                nodeAddress(family),
+                publicAddress,
+                clusterCidr(family),
+                flannel.backend(),
+                config.paths().wireGuardKey());
     }
 
-    private int podMtuBytes() {
-        try {
-            return overlayConfig().map(OverlayConfig::podMtuBytes).orElse(USUAL_MTU_BYTES);
-        } catch (RuntimeException unknown) {
-            LOG.atWarn()
-                    .addKeyValue("reason", unknown.getMessage())
-                    .log("failed to detect the pod MTU, using the default");
-            return USUAL_MTU_BYTES;
-        }
+    private String nodeAddress(IpFamily family) {
+        return family.first(config.identity().addresses())
+                .orElse(config.identity().address());
+    }
+
+    private String clusterCidr(IpFamily family) {
+        return family.first(config.network().clusterCidrs()).orElseThrow();
     }
 
     private DnsConfig dnsConfig() {
         KubeletConfig.Network network = config.network();
-        return DnsConfig.usual(
-                network.clusterDnsAddress(),
+        return new DnsConfig(
+                network.clusterDnsAddresses(),
+                config.families(),
                 network.clusterDomain(),
-                List.of(network.clusterCidr(), network.serviceCidr()),
+                Stream.concat(network.clusterCidrs().stream(), network.serviceCidrs().stream())
+                        .toList(),
                 Path.of(config.dnsResolvConf()));
     }
 
-    private ProxyConfig proxyConfig() {
-        InetSocketAddress dns = dnsConfig().listen();
+    private ProxyConfig proxyConfig(IpFamily family) {
         return new ProxyConfig(
                 config.identity().name(),
-                config.identity().address(),
+                nodeAddress(family),
                 config.identity().externalAddresses(),
-                config.network().clusterCidr(),
-                config.network().serviceCidr(),
-                config.network().controlPlane(),
+                clusterCidr(family),
+                family.first(config.network().serviceCidrs()).orElse(clusterCidr(family)),
+                config.network()
+                                .overlay()
+                                .filter(flannel -> flannel.backend() == OverlayConfig.Backend.WIREGUARD)
+                                .isPresent()
+                        ? config.network().controlPlane().withWireGuard()
+                        : config.network().controlPlane(),
                 () -> dnsScope.runsServer()
-                        ? Optional.of(new DnsRedirect(dnsScope.serviceAddresses(), dns.getHostString(), dns.getPort()))
+                        ? Optional.of(new DnsRedirect(
+                                dnsScope.serviceAddresses(), DnsConfig.localAddress(family), DnsConfig.LOCAL_PORT))
                         : Optional.empty(),
                 config.network().leadsServices(),
                 config.network().proxy());

@@ -7,6 +7,7 @@ import io.kvorum.kubelet.config.KubeletFiles;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.network.proxy.ControlPlaneAccess;
 import io.kvorum.network.proxy.ProxyOptions;
@@ -66,7 +67,7 @@ public final class TaskFixture {
         return new KubeletConfig(
                 new KubeletConfig.Identity(
                         "h1",
-                        "127.0.0.1",
+                        List.of("127.0.0.1"),
                         List.of(),
                         "v1.36.0+k3s1",
                         "",
@@ -78,13 +79,13 @@ public final class TaskFixture {
                         List.of()),
                 new NodePaths(directory, directory.resolve("kubelet"), directory, directory, directory),
                 new KubeletConfig.Network(
-                        "10.43.0.10",
+                        List.of("10.43.0.10"),
                         "cluster.local",
-                        "10.42.0.0/16",
-                        "10.43.0.0/16",
+                        List.of("10.42.0.0/16"),
+                        List.of("10.43.0.0/16"),
                         "/dev/null",
                         "/dev/null",
-                        Optional.of(OverlayConfig.Backend.VXLAN),
+                        Optional.of(new FlannelSettings(OverlayConfig.Backend.VXLAN, false, false)),
                         true,
                         true,
                         ControlPlaneAccess.NONE,

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.client.objects.ServiceAddresses;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,16 @@ public final class ActualEndpoints {
 
     /** Returns the corrected slices of one Service. The stored objects are not modified. */
     public List<EndpointSlice> of(Service service, List<EndpointSlice> stored) {
+        List<EndpointSlice> corrected = stored;
+        for (LocalPods view : pods.views()) {
+            if (ServiceAddresses.families(service).contains(view.family())) {
+                corrected = new ActualEndpoints(nodeName, view).inOwnFamily(service, corrected);
+            }
+        }
+        return corrected;
+    }
+
+    private List<EndpointSlice> inOwnFamily(Service service, List<EndpointSlice> stored) {
         Map<String, String> selector = requireNonNullElse(service.getSpec().getSelector(), Map.of());
         if (selector.isEmpty()) {
             return stored;
@@ -59,11 +70,16 @@ public final class ActualEndpoints {
 
     private boolean isListed(Pod pod, List<EndpointSlice> slices) {
         return slices.stream()
+                .filter(this::isOfOwnFamily)
                 .flatMap(slice -> endpoints(slice).stream())
                 .anyMatch(endpoint -> isLocalPod(endpoint)
                         && endpoint.getTargetRef()
                                 .getName()
                                 .equals(pod.getMetadata().getName()));
+    }
+
+    private boolean isOfOwnFamily(EndpointSlice slice) {
+        return pods.family().toString().equals(slice.getAddressType());
     }
 
     private static List<Endpoint> endpoints(EndpointSlice slice) {
@@ -80,7 +96,7 @@ public final class ActualEndpoints {
 
     /** Leaves the slices of other controllers, which may list addresses of a pod's additional networks. */
     private EndpointSlice correct(Service service, EndpointSlice slice) {
-        if (!"IPv4".equals(slice.getAddressType())
+        if (!isOfOwnFamily(slice)
                 || !LabelSelectors.matches(MANAGED, slice.getMetadata().getLabels())
                 || endpoints(slice).stream().noneMatch(this::isLocalPod)) {
             return slice;
@@ -126,7 +142,7 @@ public final class ActualEndpoints {
                 .addToLabels(MANAGED)
                 .addToLabels("kubernetes.io/service-name", name)
                 .endMetadata()
-                .withAddressType("IPv4")
+                .withAddressType(pods.family().toString())
                 .addNewEndpoint()
                 .withAddresses(address)
                 .withNodeName(nodeName)

@@ -6,6 +6,7 @@ import io.kvorum.model.IpNetwork;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -32,7 +33,7 @@ public final class AddressRequests {
     }
 
     void setPodCidr(IpNetwork cidr) {
-        pods.setPodCidr(cidr);
+        pods.in(cidr.family()).setPodCidr(cidr);
     }
 
     /** Returns the text of the {@link #PLUGIN}. */
@@ -43,12 +44,14 @@ public final class AddressRequests {
                 plugin=${0%%/*}/host-local
                 uid=${CNI_ARGS##*K8S_POD_UID=}
                 request='%s'/${uid%%%%;*}
-                if [ "$CNI_COMMAND" != ADD ] || [ ! -f "$request" ] || ! read -r address <"$request"; then
+                if [ "$CNI_COMMAND" != ADD ] || [ ! -f "$request" ] || ! read -r address second <"$request"; then
                   exec "$plugin"
                 fi
                 config=
                 while IFS= read -r line || [ -n "$line" ]; do config=$config$line; done
-                if result=$(printf %%s "$config" | CNI_ARGS="$CNI_ARGS;IP=$address" "$plugin"); then
+                both=$config
+                [ -z "$second" ] || both='{"args":{"cni":{"ips":["'$second'"]}},'${config#*\\{}
+                if result=$(printf %%s "$both" | CNI_ARGS="$CNI_ARGS;IP=$address" "$plugin"); then
                   printf %%s "$result"
                 else
                   printf %%s "$config" | "$plugin"
@@ -58,13 +61,15 @@ public final class AddressRequests {
 
     /** Creates a pod's sandbox while its request exists, and returns the result of {@code creation}. */
     public String during(Pod pod, Supplier<String> creation) {
-        Optional<String> address = choose(pod);
-        if (address.isEmpty()) {
+        List<String> addresses = pods.views().stream()
+                .flatMap(view -> choose(view, pod).stream())
+                .toList();
+        if (addresses.isEmpty()) {
             return creation.get();
         }
         Path request = directory.resolve(pod.getMetadata().getUid());
         try {
-            AtomicFile.write(request, address.get() + "\n", "rw-------");
+            AtomicFile.write(request, String.join(" ", addresses) + "\n", "rw-------");
         } catch (UncheckedIOException failure) {
             LOG.atWarn()
                     .addKeyValue("file", request)
@@ -79,27 +84,27 @@ public final class AddressRequests {
         }
     }
 
-    private synchronized Optional<String> choose(Pod pod) {
-        IpNetwork cidr = pods.podCidr().orElse(null);
+    private synchronized Optional<String> choose(LocalPods view, Pod pod) {
+        IpNetwork cidr = view.podCidr().orElse(null);
         if (cidr == null || Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
             return Optional.empty();
         }
-        return pods.find(pod)
+        return view.find(pod)
                 .flatMap(LocalPods.State::lastAddress)
-                .or(() -> mayDisplace(pod) ? spareAddress(cidr) : Optional.empty());
+                .or(() -> mayDisplace(view, pod) ? spareAddress(view, cidr) : Optional.empty());
     }
 
     /** Returns true if host-local could choose another pod's stored address. Static pods start before those addresses are known. */
-    private boolean mayDisplace(Pod pod) {
+    private static boolean mayDisplace(LocalPods pods, Pod pod) {
         return !pods.isReported()
                 && (LocalPods.isStatic(pod) || !pods.vacantAddresses().isEmpty());
     }
 
     /** Searches downwards from the end of the range, which host-local uses last. */
-    private Optional<String> spareAddress(IpNetwork cidr) {
-        Set<String> taken = new HashSet<>(pods.vacantAddresses());
-        taken.addAll(pods.addresses());
-        long broadcast = (1L << (cidr.bits() - cidr.prefix())) - 1;
+    private Optional<String> spareAddress(LocalPods view, IpNetwork cidr) {
+        Set<String> taken = new HashSet<>(view.vacantAddresses());
+        taken.addAll(view.addresses());
+        long broadcast = (1L << Math.min(cidr.bits() - cidr.prefix(), Integer.SIZE)) - 1;
         while (++examinedSpares < broadcast - 1) {
             String address = cidr.addressAt(broadcast - examinedSpares);
             if (!taken.contains(address)) {

@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +32,11 @@ public final class BridgeNetwork {
         this.requests = requests;
     }
 
-    /** Configures the network for a pod CIDR such as {@code 10.42.0.0/24}. Idempotent. */
-    public void setUp(String podCidr) {
-        writeConfiguration(podCidr, installIpam());
-        requests.setPodCidr(IpNetwork.parse(podCidr));
-        LOG.atInfo().addKeyValue("podCidr", podCidr).log("pod network is configured");
+    /** Configures the network for one pod CIDR per IP family, such as {@code 10.42.0.0/24}. Idempotent. */
+    public void setUp(List<String> podCidrs) {
+        writeConfiguration(podCidrs, installIpam());
+        podCidrs.forEach(cidr -> requests.setPodCidr(IpNetwork.parse(cidr)));
+        LOG.atInfo().addKeyValue("podCidr", String.join(",", podCidrs)).log("pod network is configured");
     }
 
     /** Returns true if the bridge exists, which the first pod since boot creates. */
@@ -56,9 +58,9 @@ public final class BridgeNetwork {
         return Files.isExecutable(file) ? AddressRequests.PLUGIN : "host-local";
     }
 
-    private void writeConfiguration(String podCidr, String ipam) {
+    private void writeConfiguration(List<String> podCidrs, String ipam) {
         Path file = cniDirectory.resolve("10-kvorum.conflist");
-        String wanted = configuration(podCidr, ipam, mtuBytes, Files.isExecutable(plugins.resolve("bandwidth")));
+        String wanted = configuration(podCidrs, ipam, mtuBytes, Files.isExecutable(plugins.resolve("bandwidth")));
         try {
             Files.createDirectories(cniDirectory);
             if (!Files.exists(file)
@@ -71,7 +73,9 @@ public final class BridgeNetwork {
     }
 
     /** @param canLimit true if the plugin for {@code kubernetes.io/ingress-bandwidth} is installed */
-    static String configuration(String podCidr, String ipam, int mtuBytes, boolean canLimit) {
+    static String configuration(List<String> podCidrs, String ipam, int mtuBytes, boolean canLimit) {
+        String ranges =
+                podCidrs.stream().map("[{\"subnet\": \"%s\"}]"::formatted).collect(Collectors.joining(", "));
         String limits = canLimit ? """
                 ,
                     {
@@ -93,7 +97,7 @@ public final class BridgeNetwork {
                       "mtu": %d,
                       "ipam": {
                         "type": "%s",
-                        "ranges": [[{"subnet": "%s"}]]
+                        "ranges": [%s]
                       }
                     },
                     {
@@ -102,6 +106,6 @@ public final class BridgeNetwork {
                     }%s
                   ]
                 }
-                """.formatted(mtuBytes, ipam, podCidr, limits);
+                """.formatted(mtuBytes, ipam, ranges, limits);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.network;
 
+import io.kvorum.model.IpFamily;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds iptables rules that accept pod traffic on hosts whose firewall drops by default, as Docker and ufw do. They must be in iptables,
@@ -16,11 +19,11 @@ import java.util.stream.Collectors;
  * thread-safe.
  */
 final class HostFirewall {
+    private static final Logger LOG = LoggerFactory.getLogger(HostFirewall.class);
     private static final String PREFIX = "KVORUM-";
     private static final List<String> CHAINS = List.of("FORWARD", "INPUT");
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final String LOCK_SECONDS = "5";
-    private static final Path LEGACY_TABLES = Path.of("/proc/net/ip_tables_names");
 
     private final String clusterCidr;
     private final List<String> place;
@@ -43,9 +46,10 @@ final class HostFirewall {
      * @throws CommandFailed if iptables fails
      */
     void ensure() {
-        ensure("iptables");
+        String program = IpFamily.of(clusterCidr).select("iptables", "ip6tables");
+        ensure(program);
         if (hasLegacyTables()) {
-            ensure("iptables-legacy");
+            ensure(program + "-legacy");
         }
     }
 
@@ -53,10 +57,10 @@ final class HostFirewall {
      * Returns true if the host has legacy iptables tables. The host's firewall may use either the nft or the legacy backend, and the
      * plain iptables command covers only one of them.
      */
-    private static boolean hasLegacyTables() {
+    boolean hasLegacyTables() {
+        Path tables = Path.of("/proc/net", IpFamily.of(clusterCidr).select("ip_tables_names", "ip6_tables_names"));
         try {
-            return Files.exists(LEGACY_TABLES)
-                    && Files.readAllLines(LEGACY_TABLES).contains("filter");
+            return Files.exists(tables) && Files.readAllLines(tables).contains("filter");
         } catch (IOException unreadable) {
             return false;
         }
@@ -66,7 +70,9 @@ final class HostFirewall {
         String found = list(program);
         if (found.isEmpty() || !found.equals(complete.get(program))) {
             run(List.of(program + "-restore", "--noflush", "-w", LOCK_SECONDS), script(clusterCidr, found));
-            complete.put(program, list(program));
+            if (complete.put(program, list(program)) != null) {
+                LOG.atInfo().addKeyValue("program", program).log("restored the host firewall's rules for pods");
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.network;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,8 @@ import java.util.stream.Stream;
  * @param hostAddress empty for all addresses of the node
  */
 public record HostPort(String protocol, Optional<String> hostAddress, int port, String podAddress, int podPort) {
-    private static final String ANY_ADDRESS = "0.0.0.0";
 
-    /** Returns the pod's valid IPv4 host ports. A pod on the host network binds its ports itself. */
+    /** Returns the pod's valid host ports in the family of the address. A pod on the host network binds its ports itself. */
     static List<HostPort> of(Pod pod, String podAddress) {
         PodSpec spec = pod.getSpec();
         if (spec == null || Boolean.TRUE.equals(spec.getHostNetwork())) {
@@ -31,14 +31,16 @@ public record HostPort(String protocol, Optional<String> hostAddress, int port, 
     }
 
     private static Optional<HostPort> parse(ContainerPort port, String podAddress) {
-        String written = port.getHostIP() == null || port.getHostIP().isEmpty() ? ANY_ADDRESS : port.getHostIP();
+        IpFamily family = IpFamily.of(podAddress);
+        String written =
+                port.getHostIP() == null || port.getHostIP().isEmpty() ? family.anyAddress() : port.getHostIP();
         Optional<String> address =
-                IpNetwork.address(written).filter(IpNetwork::isIpv4).map(IpNetwork::addressText);
+                IpNetwork.address(written).map(IpNetwork::addressText).filter(family::includes);
         return RuleValues.protocol(port.getProtocol())
                 .filter(_ -> address.isPresent())
                 .map(protocol -> new HostPort(
                         protocol,
-                        address.filter(text -> !text.equals(ANY_ADDRESS)),
+                        address.filter(text -> !text.equals(family.anyAddress())),
                         port.getHostPort(),
                         podAddress,
                         port.getContainerPort()));

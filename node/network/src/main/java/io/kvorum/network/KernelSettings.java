@@ -1,9 +1,11 @@
 package io.kvorum.network;
 
+import io.kvorum.model.IpFamily;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,13 +46,7 @@ public final class KernelSettings {
         }
     }
 
-    private static final List<Setting> FORWARDING = List.of(
-            new Setting("net/ipv4/ip_forward", "1", "", "pods cannot reach anything outside their node"),
-            new Setting(
-                    "net/bridge/bridge-nf-call-iptables",
-                    "1",
-                    "br_netfilter",
-                    "Services fail and network policies are not enforced between pods on the same node"),
+    private static final List<Setting> CONNTRACK = List.of(
             new Setting(
                     "net/netfilter/nf_conntrack_tcp_timeout_established",
                     "86400",
@@ -81,14 +77,45 @@ public final class KernelSettings {
     }
 
     /** The settings for forwarding pod traffic. */
-    static KernelSettings forwarding() {
-        return forwarding(SETTINGS, Runtime.getRuntime().availableProcessors(), KernelSettings::load);
+    static KernelSettings forwarding(IpFamily family) {
+        return forwarding(family, SETTINGS, Runtime.getRuntime().availableProcessors(), KernelSettings::load);
     }
 
-    static KernelSettings forwarding(Path directory, int cores, Consumer<String> loadModule) {
-        List<Setting> settings = Stream.concat(FORWARDING.stream(), Stream.of(connections(cores)))
-                .toList();
+    static KernelSettings forwarding(IpFamily family, Path directory, int cores, Consumer<String> loadModule) {
+        List<Setting> settings = new ArrayList<>(family == IpFamily.IPV6 ? routerAdvertisements(directory) : List.of());
+        settings.add(new Setting(
+                family.select("net/ipv4/ip_forward", "net/ipv6/conf/all/forwarding"),
+                "1",
+                "",
+                "pods cannot reach anything outside their node"));
+        settings.add(new Setting(
+                "net/bridge/bridge-nf-call-" + family.select("iptables", "ip6tables"),
+                "1",
+                "br_netfilter",
+                "Services fail and network policies are not enforced between pods on the same node"));
+        settings.addAll(CONNTRACK);
+        settings.add(connections(cores));
         return new KernelSettings(settings, directory, loadModule);
+    }
+
+    /** Forwarding would make the interfaces that accept router advertisements ignore them, and the host would lose its default route. */
+    private static List<Setting> routerAdvertisements(Path directory) {
+        return Stream.ofNullable(directory.resolve("net/ipv6/conf").toFile().list())
+                .flatMap(Stream::of)
+                .filter(device -> !device.matches("all|default|lo|(cni|flannel|veth|docker|br-).*"))
+                .map(device -> "net/ipv6/conf/" + device)
+                .filter(device -> has(directory.resolve(device + "/accept_ra"), "1")
+                        && has(directory.resolve(device + "/forwarding"), "0"))
+                .map(device -> new Setting(device + "/accept_ra", "2", "", "the host loses its IPv6 default route"))
+                .toList();
+    }
+
+    private static boolean has(Path file, String value) {
+        try {
+            return Files.readString(file).strip().equals(value);
+        } catch (IOException deleted) {
+            return false;
+        }
     }
 
     private static Setting connections(int cores) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,8 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actual addresses and readiness of this node's pods, from the kubelet. The API server learns them later, and not at all without a
- * quorum. Thread-safe.
+ * The actual addresses and readiness of this node's pods, from the kubelet. The API server learns them later, and not at all without a quorum. The addresses are those of one IP family; updates also reach the view of the other family. Thread-safe.
  */
 public final class LocalPods {
     /** Clients stop using the address of a deleted pod within seconds, so only the latest ones matter. */
@@ -60,9 +60,33 @@ public final class LocalPods {
     private boolean startedWithoutPods;
     private volatile Optional<IpNetwork> podCidr = Optional.empty();
 
+    private final IpFamily family;
+    private final Optional<LocalPods> secondary;
+
+    /** @param families the node's families, the primary one first */
+    public LocalPods(List<IpFamily> families) {
+        this.family = families.getFirst();
+        this.secondary = families.stream().skip(1).findFirst().map(other -> new LocalPods(List.of(other)));
+    }
+
+    /** Returns the view of each family, starting with this one. */
+    public List<LocalPods> views() {
+        return Stream.concat(Stream.of(this), secondary.stream()).toList();
+    }
+
+    /** @param wanted one of the node's families */
+    public LocalPods in(IpFamily wanted) {
+        return wanted == family ? this : secondary.orElseThrow();
+    }
+
+    public IpFamily family() {
+        return family;
+    }
+
     /** Signals that no pod ran when this process started, so a pod that the kubelet has not examined is not running. */
     public synchronized void markStartedWithoutPods() {
         startedWithoutPods = true;
+        secondary.ifPresent(LocalPods::markStartedWithoutPods);
     }
 
     void setPodCidr(IpNetwork cidr) {
@@ -77,6 +101,7 @@ public final class LocalPods {
     /** @param listener called after each change; must not block */
     public void onChange(Runnable listener) {
         listeners.add(listener);
+        secondary.ifPresent(view -> view.onChange(listener));
     }
 
     /**
@@ -85,6 +110,7 @@ public final class LocalPods {
      * @param pod has the status that the API server stores
      */
     public void update(Pod pod, PodStatus actual) {
+        secondary.ifPresent(view -> view.update(pod, actual));
         if (store(pod, actual)) {
             listeners.forEach(Runnable::run);
         }
@@ -126,12 +152,13 @@ public final class LocalPods {
         return annotations != null && "file".equals(annotations.get("kubernetes.io/config.source"));
     }
 
-    private static Optional<String> address(@Nullable PodStatus status) {
+    private Optional<String> address(@Nullable PodStatus status) {
         return Stream.ofNullable(status)
                 .flatMap(each -> Stream.concat(
                         Stream.ofNullable(each.getPodIP()),
                         each.getPodIPs().stream().map(PodIP::getIp)))
                 .flatMap(text -> RuleValues.address(text).stream())
+                .filter(family::includes)
                 .findFirst();
     }
 
@@ -144,6 +171,7 @@ public final class LocalPods {
 
     /** Signals that the pod was removed from this node. */
     public void remove(String uid) {
+        secondary.ifPresent(view -> view.remove(uid));
         synchronized (this) {
             staticUids.values().remove(uid);
             unreported.remove(uid);
@@ -155,6 +183,7 @@ public final class LocalPods {
 
     /** Signals that the API server no longer shows any pod of this node as ready because of a status from an earlier process. */
     public void markReported() {
+        secondary.ifPresent(LocalPods::markReported);
         if (!isReported.getAndSet(true)) {
             synchronized (this) {
                 notifyAll();

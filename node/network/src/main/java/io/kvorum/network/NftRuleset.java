@@ -46,6 +46,13 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
         return new NftRuleset(table, Collections.emptySortedMap(), Collections.emptySortedMap());
     }
 
+    public long ruleCount() {
+        return chains.values().stream()
+                .flatMap(List::stream)
+                .filter(line -> !line.startsWith(HOOK))
+                .count();
+    }
+
     public boolean isEmpty() {
         return chains.isEmpty();
     }

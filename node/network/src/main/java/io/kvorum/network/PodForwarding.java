@@ -1,17 +1,24 @@
 package io.kvorum.network;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.kernel.KernelCallFailed;
+import io.kvorum.network.kernel.NetworkDevice;
+import io.kvorum.network.kernel.RuleCounter;
 import java.time.Duration;
-import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the forwarding of pod traffic: sysctls, masquerading of traffic that leaves the cluster, and host firewall rules. Restores
+ * Maintains the pod traffic of one IP family: sysctls, masquerading of traffic that leaves the cluster, and host firewall rules. Restores
  * them if they are removed. One owner starts and closes it. Closing leaves them in place, so that pods keep working while the process
  * restarts.
  */
 public final class PodForwarding implements AutoCloseable {
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration NFT_DEADLINE = Duration.ofSeconds(20);
+    private static final Logger LOG = LoggerFactory.getLogger(PodForwarding.class);
+
+    /** The interval for the state whose changes the kernel does not count: sysctls and legacy iptables. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     /** Also has the overlay's rules. Releases without them replace this table at startup, so a rollback removes them. */
     public static final String TABLE = "kvorum-pods";
@@ -19,28 +26,44 @@ public final class PodForwarding implements AutoCloseable {
     /** The component that masquerades traffic that leaves the cluster. */
     public enum Masquerading {
         HERE,
+        /** No component, except for connections through a Service. */
+        NOWHERE,
         /** A third-party pod network. */
         ELSEWHERE
     }
 
     private final String clusterCidr;
-    private final Masquerading masquerading;
-    private final KernelSettings settings = KernelSettings.forwarding();
+
+    private final KernelSettings settings;
+    private final IpFamily family;
+    private final String baseRules;
+    private final RuleCounter counter;
     private final HostFirewall firewall;
     private final BackgroundTask task;
     private boolean isMasqueradingSet;
+    private int firewallGeneration;
+    private long nextPollNanos = System.nanoTime();
     private volatile String overlayRules = "";
     private String loadedOverlayRules = "";
 
-    /** @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16} */
-    public PodForwarding(String clusterCidr, Masquerading masquerading) {
+    /**
+     * @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16}
+     * @param guardRules a script with the overlay's rules that must exist before any pod runs
+     */
+    public PodForwarding(String clusterCidr, Masquerading masquerading, String guardRules) {
+        this.family = IpFamily.of(clusterCidr);
+        this.settings = KernelSettings.forwarding(family);
+        this.counter = new RuleCounter(family, TABLE);
+        this.baseRules = masquerading == Masquerading.ELSEWHERE
+                ? noRules()
+                : masqueradeRules(clusterCidr, masquerading) + guardRules;
         this.clusterCidr = clusterCidr;
-        this.masquerading = masquerading;
+
         this.firewall = new HostFirewall(clusterCidr);
         this.task = BackgroundTask.named("pod-forwarding")
-                .after(CHECK_INTERVAL)
-                .every(CHECK_INTERVAL)
-                .backoff(Duration.ofSeconds(1), CHECK_INTERVAL)
+                .after(NetworkDevice.CHECK_INTERVAL)
+                .every(NetworkDevice.CHECK_INTERVAL)
+                .backoff(Duration.ofSeconds(1), POLL_INTERVAL)
                 .expecting(NetworkUpdateFailed.class)
                 .uninterruptible()
                 .build(this::ensure);
@@ -69,15 +92,23 @@ public final class PodForwarding implements AutoCloseable {
     }
 
     private void ensure() {
-        settings.ensure();
+        boolean isPollDue = System.nanoTime() - nextPollNanos >= 0;
+        if (isPollDue) {
+            nextPollNanos = System.nanoTime() + POLL_INTERVAL.toNanos();
+            settings.ensure();
+        }
         try {
             masquerade();
             try {
-                firewall.ensure();
+                int generation = RuleCounter.generation();
+                if (generation != firewallGeneration || (isPollDue && firewall.hasLegacyTables())) {
+                    firewall.ensure();
+                    firewallGeneration = generation;
+                }
             } finally {
                 loadOverlayRules();
             }
-        } catch (CommandFailed failure) {
+        } catch (CommandFailed | KernelCallFailed failure) {
             throw new NetworkUpdateFailed(
                     "failed to set the forwarding rules for pods (configure the firewall to accept traffic forwarded from and to %s)"
                             .formatted(clusterCidr),
@@ -86,9 +117,18 @@ public final class PodForwarding implements AutoCloseable {
     }
 
     private void masquerade() {
-        if (!isMasqueradingSet || (masquerading == Masquerading.HERE && NftTables.isGone(TABLE))) {
-            String rules = masquerading == Masquerading.HERE ? masqueradeRules(clusterCidr) : noRules();
-            new Command(List.of("nft", "-f", "-"), rules, NFT_DEADLINE).runOrThrow();
+        if (isMasqueradingSet
+                && counter.hasFewerThan(() -> (baseRules + loadedOverlayRules)
+                        .lines()
+                        .filter(line -> line.startsWith("add rule"))
+                        .count())) {
+            LOG.atWarn()
+                    .addKeyValue("family", family)
+                    .log("the pod network's rules were removed, for example by nft flush ruleset; reloading them");
+            isMasqueradingSet = false;
+        }
+        if (!isMasqueradingSet) {
+            NftTables.load(family, baseRules);
             isMasqueradingSet = true;
             loadedOverlayRules = "";
         }
@@ -97,7 +137,7 @@ public final class PodForwarding implements AutoCloseable {
     private void loadOverlayRules() {
         String wanted = overlayRules;
         if (!wanted.equals(loadedOverlayRules)) {
-            new Command(List.of("nft", "-f", "-"), wanted, NFT_DEADLINE).runOrThrow();
+            NftTables.load(family, wanted);
             loadedOverlayRules = wanted;
         }
     }
@@ -107,15 +147,19 @@ public final class PodForwarding implements AutoCloseable {
         return "table ip %1$s\ndelete table ip %1$s\n".formatted(TABLE);
     }
 
-    static String masqueradeRules(String clusterCidr) {
+    private static String masqueradeRules(String clusterCidr, Masquerading masquerading) {
         return """
                 add table ip %2$s
                 add chain ip %2$s postrouting { type nat hook postrouting priority srcnat; policy accept; }
                 flush chain ip %2$s postrouting
                 add rule ip %2$s postrouting ip saddr %1$s ip daddr %1$s return
-                add rule ip %2$s postrouting ip saddr %1$s ip daddr 224.0.0.0/4 return
-                add rule ip %2$s postrouting ip saddr %1$s masquerade fully-random
-                """.formatted(clusterCidr, TABLE);
+                add rule ip %2$s postrouting ip saddr %1$s ip daddr %3$s return
+                add rule ip %2$s postrouting ip saddr %1$s %4$smasquerade fully-random
+                """.formatted(
+                        clusterCidr,
+                        TABLE,
+                        IpFamily.of(clusterCidr).multicastCidr(),
+                        masquerading == Masquerading.HERE ? "" : "ct status dnat ");
     }
 
     @Override

@@ -17,11 +17,11 @@ public final class RuleValues {
 
     private RuleValues() {}
 
-    /** An IPv4 address that may receive traffic: not unspecified, loopback or link-local. */
+    /** An address that may receive traffic: not unspecified, loopback or link-local. */
     public static Optional<String> address(@Nullable String text) {
         return Optional.ofNullable(text)
                 .flatMap(IpNetwork::address)
-                .filter(address -> address.isIpv4() && address.isUnicastBeyondHost())
+                .filter(IpNetwork::isUnicastBeyondHost)
                 .map(IpNetwork::addressText);
     }
 
@@ -29,11 +29,10 @@ public final class RuleValues {
         return texts.stream().flatMap(text -> address(text).stream()).distinct().toList();
     }
 
-    /** An IPv4 network in CIDR notation, without host bits. */
+    /** A network in CIDR notation, without host bits. */
     public static Optional<String> network(@Nullable String text) {
         return Optional.ofNullable(text)
                 .flatMap(cidr -> IpNetwork.cidr(cidr.strip()))
-                .filter(IpNetwork::isIpv4)
                 .map(parsed -> {
                     int hostBits = parsed.bits() - parsed.prefix();
                     BigInteger first = parsed.address().shiftRight(hostBits).shiftLeft(hostBits);

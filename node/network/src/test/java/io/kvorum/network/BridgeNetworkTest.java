@@ -10,7 +10,7 @@ class BridgeNetworkTest {
     /** Plugins before 1.0, as in Ubuntu 22.04, reject a later version. */
     @Test
     void configVersionIsSupportedByCniPluginsBeforeV1() {
-        assertThat(BridgeNetwork.configuration("10.42.0.0/24", "host-local", 1450, true))
+        assertThat(BridgeNetwork.configuration(List.of("10.42.0.0/24"), "host-local", 1450, true))
                 .contains("\"cniVersion\": \"0.4.0\"");
     }
 
@@ -22,7 +22,7 @@ class BridgeNetworkTest {
 
     private static List<String> pluginsOf(boolean canLimit) {
         return new ObjectMapper()
-                .readTree(BridgeNetwork.configuration("10.42.0.0/24", "host-local", 1450, canLimit))
+                .readTree(BridgeNetwork.configuration(List.of("10.42.0.0/24"), "host-local", 1450, canLimit))
                 .path("plugins")
                 .valueStream()
                 .map(plugin -> plugin.path("type").asString())

@@ -2,6 +2,7 @@ package io.kvorum.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.IpFamily;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ class KernelSettingsTest {
     /** Without it a pod gets no response from a Service whose pod is on the same node. */
     @Test
     void theModuleOfASettingIsLoadedFirst() {
-        KernelSettings.forwarding(kernel, 2, this::load).ensure();
+        KernelSettings.forwarding(IpFamily.IPV4, kernel, 2, this::load).ensure();
 
         assertThat(kernel.resolve("net/bridge/bridge-nf-call-iptables")).hasContent("1");
         assertThat(kernel.resolve("net/ipv4/ip_forward")).hasContent("1");
@@ -52,7 +53,7 @@ class KernelSettingsTest {
 
     @Test
     void anUnavailableModuleIsTriedOnce() {
-        KernelSettings settings = KernelSettings.forwarding(kernel, 2, loaded::add);
+        KernelSettings settings = KernelSettings.forwarding(IpFamily.IPV4, kernel, 2, loaded::add);
 
         settings.ensure();
         settings.ensure();
@@ -63,7 +64,7 @@ class KernelSettingsTest {
 
     @Test
     void aChangedSettingIsRestored() {
-        KernelSettings settings = KernelSettings.forwarding(kernel, 2, this::load);
+        KernelSettings settings = KernelSettings.forwarding(IpFamily.IPV4, kernel, 2, this::load);
         settings.ensure();
         put("net/ipv4/ip_forward", "0\n");
 
@@ -77,10 +78,10 @@ class KernelSettingsTest {
         Path most = kernel.resolve("net/netfilter/nf_conntrack_max");
         put("net/netfilter/nf_conntrack_max", "65536\n");
 
-        KernelSettings.forwarding(kernel, 2, this::load).ensure();
+        KernelSettings.forwarding(IpFamily.IPV4, kernel, 2, this::load).ensure();
         assertThat(most).hasContent("131072");
 
-        KernelSettings.forwarding(kernel, 16, this::load).ensure();
+        KernelSettings.forwarding(IpFamily.IPV4, kernel, 16, this::load).ensure();
         assertThat(most).hasContent("524288");
     }
 
@@ -88,7 +89,7 @@ class KernelSettingsTest {
     void largerConntrackTableIsKept() {
         put("net/netfilter/nf_conntrack_max", "1048576\n");
 
-        KernelSettings.forwarding(kernel, 2, this::load).ensure();
+        KernelSettings.forwarding(IpFamily.IPV4, kernel, 2, this::load).ensure();
 
         assertThat(kernel.resolve("net/netfilter/nf_conntrack_max")).hasContent("1048576");
     }
@@ -97,7 +98,7 @@ class KernelSettingsTest {
     void resetConnectionsExpireBeforeATerminatingPodHasDrained() {
         put("net/netfilter/nf_conntrack_tcp_timeout_close", "10\n");
 
-        KernelSettings.forwarding(kernel, 2, this::load).ensure();
+        KernelSettings.forwarding(IpFamily.IPV4, kernel, 2, this::load).ensure();
 
         assertThat(kernel.resolve("net/netfilter/nf_conntrack_tcp_timeout_close"))
                 .hasContent("1");

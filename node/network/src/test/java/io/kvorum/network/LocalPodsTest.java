@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class LocalPodsTest {
             .endSpec()
             .build();
 
-    private final LocalPods pods = new LocalPods();
+    private final LocalPods pods = new LocalPods(List.of(IpFamily.IPV4));
     private final ActualEndpoints actual = new ActualEndpoints("node", pods);
 
     @TempDir
@@ -168,7 +169,7 @@ class LocalPodsTest {
     /** Runs the installed plugin with a host-local that prints its input, and for which 10.42.0.7 is in use. */
     private String allocate(Pod pod) {
         var requests = new AddressRequests(directory.resolve("requests"), pods);
-        new BridgeNetwork(directory, directory, 1450, requests).setUp("10.42.0.0/24");
+        new BridgeNetwork(directory, directory, 1450, requests).setUp(List.of("10.42.0.0/24"));
         AtomicFile.write(directory.resolve("host-local"), """
         #!/bin/sh
         echo "$(cat) ${CNI_ARGS##*;}"

@@ -21,7 +21,6 @@ import io.kvorum.testcluster.node.SimulatedVolumes;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -65,7 +64,7 @@ final class Reconcilers implements AutoCloseable {
         ControllersConfig config = ControllersConfig.defaults(
                         credentials.caPem(),
                         new ClusterSigners(credentials.ca(), credentials.ca()),
-                        List.of(ClusterNetwork.STANDARD.clusterCidr().toString()))
+                        ClusterNetwork.STANDARD.clusterCidrs())
                 .withNodeMonitorGrace(NODE_GRACE)
                 .withLoopbackEndpoints()
                 .withZone(ZoneOffset.UTC);

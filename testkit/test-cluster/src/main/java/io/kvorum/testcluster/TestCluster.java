@@ -108,7 +108,7 @@ final class TestCluster implements AutoCloseable {
                 true,
                 List.of(filter.tokens()));
         var identity = new ClusterIdentity(
-                ClusterNetwork.STANDARD.serviceCidr().addressAt(1),
+                ClusterNetwork.STANDARD.apiServiceAddress(),
                 port,
                 new ClusterIdentity.ClientAuthorities(credentials.caPem(), credentials.caPem()),
                 () -> List.of("127.0.0.1"),

@@ -86,6 +86,8 @@ class DirectionsTest {
                 Set.of(
                         "model",
                         "files",
+                        "http",
+                        "externaletcd",
                         "pki",
                         "mvcc",
                         "raft",

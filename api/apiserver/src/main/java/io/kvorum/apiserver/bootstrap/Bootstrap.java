@@ -1,6 +1,7 @@
 package io.kvorum.apiserver.bootstrap;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.Fields;
@@ -172,9 +173,22 @@ public final class Bootstrap implements AutoCloseable {
             return;
         }
         ensureSame(BootstrapObjects.authentication(identity.authorities()));
-        createUnlessThere(BootstrapObjects.serviceRange(registry.serviceRanges()));
+        ensureServiceRange();
         createUnlessThere(BootstrapObjects.tokenTracking(clock.instant()));
         isComplete = true;
+    }
+
+    /** Adds the second IP family if the cluster has got one. */
+    private void ensureServiceRange() {
+        List<String> ranges = registry.serviceRanges();
+        Entry entry = BootstrapObjects.serviceRange(ranges);
+        if (!createUnlessThere(entry) && ranges.size() > 1) {
+            update(
+                    entry,
+                    current -> Tree.texts(current.path("spec"), "cidrs").equals(ranges.subList(0, 1))
+                            ? current.deepCopy().set("spec", entry.object().path("spec"))
+                            : current);
+        }
     }
 
     /** Creates the object, or resets everything except its metadata to the desired state. */

@@ -1,8 +1,10 @@
 package io.kvorum.server.config;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The validated configuration of an agent.
@@ -18,6 +20,7 @@ public record AgentConfig(
         boolean isBalanced,
         int balancerPort,
         NodeSettings node,
+        NodeAddressSelector addresses,
         boolean isVerbose) {
     /** The token that this node joins with. */
     public record JoinSecret(String text) {
@@ -30,5 +33,18 @@ public record AgentConfig(
 
     public Path agentDirectory() {
         return dataDir.resolve("agent");
+    }
+
+    /** Returns the configuration with the node's addresses in the IP families of these ranges. */
+    public AgentConfig forCluster(List<String> clusterCidrs) {
+        return new AgentConfig(
+                dataDir,
+                server,
+                token,
+                isBalanced,
+                balancerPort,
+                node.withAddresses(addresses.select(IpFamily.allOf(clusterCidrs))),
+                addresses,
+                isVerbose);
     }
 }

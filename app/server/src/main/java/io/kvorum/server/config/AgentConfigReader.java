@@ -3,6 +3,7 @@ package io.kvorum.server.config;
 import io.kvorum.server.config.AgentConfig.JoinSecret;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import java.net.URI;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,8 @@ public final class AgentConfigReader {
             settings.problem(
                     "--token is required: the content of server/token on a server (or set K3S_TOKEN or --token-file)");
         }
-        NodeSettings node = shared.node(shared.nodeAddress());
+        NodeAddressSelector addresses = NodeAddressSelector.read(settings, machine);
+        NodeSettings node = shared.node(addresses.select(List.of(addresses.likelyFamily()), settings));
         int port = shared.balancerPort();
         boolean isVerbose = settings.isOn(NodeOptions.DEBUG);
         settings.rejectIfProblematic();
@@ -34,6 +36,7 @@ public final class AgentConfigReader {
                 !settings.isOn(NodeOptions.DISABLE_APISERVER_LB),
                 port,
                 node,
+                addresses,
                 isVerbose);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.server.config;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.argument.ComponentArgument;
 import io.kvorum.model.argument.UnsupportedValue;
@@ -35,9 +36,17 @@ public final class ApiAddressArguments {
         return obstacle.isPresent() ? ofFlag : wanted;
     }
 
-    static Optional<String> advertiseAddress(Settings settings) {
+    static Optional<String> advertiseAddress(Settings settings, IpFamily family) {
+        if (find(settings, ADVERTISE)
+                .filter(address -> !family.includes(address))
+                .isPresent()) {
+            settings.reportUnsupported(
+                    ServerOptions.KUBE_APISERVER_ARG,
+                    ADVERTISE.name(),
+                    "must be an %s address, like the node IP".formatted(family));
+        }
         Optional<String> ofFlag = settings.find(ServerOptions.ADVERTISE_ADDRESS);
-        return find(settings, ADVERTISE).or(() -> ofFlag);
+        return find(settings, ADVERTISE).filter(family::includes).or(() -> ofFlag);
     }
 
     private static Optional<String> obstacle(Settings settings, String ofFlag, boolean isNodeIp) {
@@ -59,13 +68,13 @@ public final class ApiAddressArguments {
                         settings.arguments(ServerOptions.KUBE_APISERVER_ARG).get(argument.name()))
                 .map(InetAddress::ofLiteral)
                 .filter(address -> !address.isAnyLocalAddress())
-                .map(InetAddress::getHostAddress);
+                .map(InetAddress::getHostAddress)
+                .map(IpNetwork::canonical);
     }
 
     private static void checkAdvertised(String text) {
-        if (!IpNetwork.address(text).map(IpNetwork::isIpv4).orElse(false)
-                || InetAddress.ofLiteral(text).isLoopbackAddress()) {
-            throw new UnsupportedValue("must be an IPv4 address that pods can reach");
+        if (IpNetwork.address(text).isEmpty() || InetAddress.ofLiteral(text).isLoopbackAddress()) {
+            throw new UnsupportedValue("must be an IP address that pods can reach");
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.server.config;
 
+import io.kvorum.model.IpFamily;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -10,15 +12,19 @@ import java.util.function.Supplier;
  * @param hostName in lower case
  * @param address finds the address of the default route's interface; called only when needed
  * @param nodeId eight hex digits that are stored on this host; generated on first use
- * @param addressOfInterface finds a network interface's own IPv4 address by its name
+ * @param addressOfInterface finds a network interface's own address by its name
  */
 public record HostInfo(
         String hostName,
-        Supplier<String> address,
+        Function<IpFamily, Optional<String>> address,
         Supplier<String> nodeId,
-        Function<String, Optional<String>> addressOfInterface) {
-    /** Creates a host without named network interfaces. */
+        BiFunction<String, IpFamily, Optional<String>> addressOfInterface) {
+    /** Creates a host with one address and without named network interfaces. */
     public HostInfo(String hostName, Supplier<String> address, Supplier<String> nodeId) {
-        this(hostName, address, nodeId, _ -> Optional.empty());
+        this(
+                hostName,
+                family -> Optional.of(address.get()).filter(family::includes),
+                nodeId,
+                (_, _) -> Optional.empty());
     }
 }

@@ -7,9 +7,11 @@ import io.kvorum.kubelet.config.KubeletOption;
 import io.kvorum.kubelet.config.KubeletOptions;
 import io.kvorum.kubelet.config.KubeletSettings;
 import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.argument.ValueCheck;
 import java.net.InetAddress;
+import java.util.List;
 
 /** The checks of kubelet settings that need more than the kubelet's module knows. Stateless. */
 final class KubeletChecks {
@@ -22,7 +24,7 @@ final class KubeletChecks {
     }
 
     /** Reports the settings that are invalid together, or do not fit the node's name or address. */
-    static void report(Settings settings, String node, String address) {
+    static void report(Settings settings, String node, List<String> addresses) {
         NodePaths paths = NodePaths.under(settings.get(NodeOptions.DATA_DIR));
         var _ = settings.revertInvalidCombinations(
                 NodeOptions.KUBELET_ARG,
@@ -35,14 +37,14 @@ final class KubeletChecks {
             return; // The kubelet reports the unreadable file when it starts.
         }
         boolean isOtherAddress = kubelet.get(KubeletOptions.NODE_IP).stream()
-                .anyMatch(each ->
-                        !each.equals(address) && !InetAddress.ofLiteral(each).isAnyLocalAddress());
+                .anyMatch(each -> !addresses.contains(IpNetwork.canonical(each))
+                        && !InetAddress.ofLiteral(each).isAnyLocalAddress());
         if (isOtherAddress) {
             settings.reportUnsupported(
                     NodeOptions.KUBELET_ARG,
                     KubeletOptions.NODE_IP.name(),
                     "only an external cloud controller manager uses it; set --node-ip to change the node's address from "
-                            + address);
+                            + String.join(",", addresses));
         }
         try {
             KubeletServingCertificate.load(kubelet, node, paths);

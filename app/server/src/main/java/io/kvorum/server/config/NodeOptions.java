@@ -2,7 +2,6 @@ package io.kvorum.server.config;
 
 import static io.kvorum.server.config.OptionType.ARGUMENTS;
 import static io.kvorum.server.config.OptionType.BOOLEAN;
-import static io.kvorum.server.config.OptionType.IP_ADDRESS;
 import static io.kvorum.server.config.OptionType.IP_ADDRESSES;
 import static io.kvorum.server.config.OptionType.LIST;
 import static io.kvorum.server.config.OptionType.PATH;
@@ -54,10 +53,10 @@ public final class NodeOptions {
             NODE.flag("node-label", LIST).help("Labels to register the node with, as key=value");
     static final Option<String> NODE_TAINT =
             NODE.flag("node-taint", LIST).help("Taints to register the node with, as key=value:effect");
-    static final Option<String> NODE_IP = NODE.flag("node-ip", IP_ADDRESS)
+    static final Option<String> NODE_IP = NODE.flag("node-ip", IP_ADDRESSES)
             .alias("i")
             .computedDefault("the address of the default route's interface")
-            .help("IP address of this node");
+            .help("IP address of this node, one per IP family");
     static final Option<String> NODE_EXTERNAL_IP =
             NODE.flag("node-external-ip", IP_ADDRESSES).help("External IP addresses of this node");
     static final Option<String> NODE_INTERNAL_DNS =

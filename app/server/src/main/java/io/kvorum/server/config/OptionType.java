@@ -2,6 +2,7 @@ package io.kvorum.server.config;
 
 import io.kvorum.model.GoBoolean;
 import io.kvorum.model.GoDuration;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.server.config.Option.Kind;
 import io.kvorum.snapshot.schedule.CronTimes;
@@ -52,8 +53,11 @@ public record OptionType<T>(String name, Kind kind, String expected, Function<St
     static final OptionType<String> IP_ADDRESS = value("IP address", "an IP address", OptionType::address);
     static final OptionType<String> IP_ADDRESSES =
             new OptionType<>("IP address list", Kind.LIST, "an IP address", OptionType::address);
-    static final OptionType<IpNetwork> CIDR =
-            value("CIDR", "an IPv4 range such as " + DEFAULT, OptionType::ipv4Network);
+    static final OptionType<String> CIDRS = new OptionType<>(
+            "CIDR list",
+            Kind.LIST,
+            "an IPv4 range such as " + DEFAULT + ", or an IPv6 range from /32 to /124",
+            OptionType::network);
     static final OptionType<PortRange> PORT_RANGE =
             value("port range", "a range such as " + DEFAULT, OptionType::portRange);
     static final OptionType<URI> SERVER_URL =
@@ -101,15 +105,18 @@ public record OptionType<T>(String name, Kind kind, String expected, Function<St
     }
 
     private static String address(String text) {
-        return InetAddress.ofLiteral(text).getHostAddress();
+        return IpNetwork.canonical(InetAddress.ofLiteral(text).getHostAddress());
     }
 
-    private static IpNetwork ipv4Network(String text) {
+    private static String network(String text) {
         IpNetwork network = IpNetwork.parse(text);
-        if (!network.isIpv4()) {
+        if (!network.isIpv4()
+                && (!network.isUnicastBeyondHost()
+                        || IpNetwork.parse(IpFamily.IPV6.multicastCidr()).contains(network))) {
             throw new IllegalArgumentException(text);
         }
-        return network.subnet(0, within(8, 30, network.prefix()));
+        return network.subnet(0, network.isIpv4() ? within(8, 30, network.prefix()) : within(32, 124, network.prefix()))
+                .toString();
     }
 
     private static URI serverUrl(String text) {

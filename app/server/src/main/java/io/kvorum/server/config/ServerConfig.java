@@ -46,6 +46,8 @@ public record ServerConfig(
         ClusterNetwork network,
         NodeSettings node,
         boolean runsAgent,
+        ServerRoles roles,
+        DeferredFlags deferredFlags,
         List<String> disabled,
         Path localVolumes,
         HelmJobs helmJobs,
@@ -86,7 +88,7 @@ public record ServerConfig(
      * Addresses and ports of the API server.
      *
      * @param localPort the loopback port on which local components reach the API, as on agents
-     * @param virtualAddress the API's virtual IP; null for none
+     * @param virtualAddresses the API's virtual IP of each family
      * @param servicePool virtual IPs for Services
      * @param tlsSans additional names in the API server's certificate
      * @param isStrictAboutNames true if no other names may be added to that certificate
@@ -98,13 +100,14 @@ public record ServerConfig(
             String advertiseAddress,
             int advertisePort,
             int localPort,
-            @Nullable String virtualAddress,
+            List<String> virtualAddresses,
             AddressPool servicePool,
             List<String> tlsSans,
             boolean isStrictAboutNames,
             boolean exposesStoreMetrics) {
         public Listener {
             tlsSans = List.copyOf(tlsSans);
+            virtualAddresses = List.copyOf(virtualAddresses);
         }
 
         /** Returns the bind address, or 127.0.0.1 if the API server listens on all addresses. */
@@ -140,6 +143,7 @@ public record ServerConfig(
             boolean isInit,
             String flannelBackend,
             boolean leadsServices,
+            boolean usesExternalAddresses,
             SortedMap<String, String> critical) {
         public Cluster {
             critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
@@ -161,6 +165,10 @@ public record ServerConfig(
                             ServerOptions.SECRETS_ENCRYPTION_PROVIDER.name(),
                             ServerOptions.SECRETS_ENCRYPTION_PROVIDER.defaultValue()))
                     : Optional.empty();
+        }
+
+        public boolean masqueradesIpv6() {
+            return isOn(ServerOptions.FLANNEL_IPV6_MASQ);
         }
 
         /** Returns true if nodes enforce NetworkPolicies. */
@@ -214,13 +222,14 @@ public record ServerConfig(
     /**
      * Settings of this host as a node.
      *
+     * @param addresses at most one for each IP family, the primary one first
      * @param externalAddresses the addresses at which clients outside the cluster reach it
      * @param usesMirrorsAlone true if pulls never fall back from a mirror to its registry
      * @param startAnnotations Node annotations that record the flags and environment
      */
     public record NodeSettings(
             String name,
-            String address,
+            List<String> addresses,
             List<String> externalAddresses,
             List<NodeAddress> dnsNames,
             String bindAddress,
@@ -244,6 +253,32 @@ public record ServerConfig(
             kubeletArguments = Map.copyOf(kubeletArguments);
             proxyArguments = Map.copyOf(proxyArguments);
             startAnnotations = Collections.unmodifiableSortedMap(new TreeMap<>(startAnnotations));
+            addresses = List.copyOf(addresses);
+        }
+
+        public String address() {
+            return addresses.getFirst();
+        }
+
+        public NodeSettings withAddresses(List<String> others) {
+            return new NodeSettings(
+                    name,
+                    others,
+                    externalAddresses,
+                    dnsNames,
+                    bindAddress,
+                    labels,
+                    taints,
+                    pauseImage,
+                    containers,
+                    runtime,
+                    resolvConf,
+                    kubeletArguments,
+                    proxyArguments,
+                    registriesFile,
+                    usesMirrorsAlone,
+                    prefersBundledPrograms,
+                    startAnnotations);
         }
     }
 
@@ -290,9 +325,7 @@ public record ServerConfig(
 
     private boolean isVirtualAddress(IpNetwork address) {
         return listener.servicePool().contains(address.addressText())
-                || Optional.ofNullable(listener.virtualAddress())
-                        .flatMap(IpNetwork::address)
-                        .equals(Optional.of(address));
+                || listener.virtualAddresses().contains(address.addressText());
     }
 
     public DatastoreSettings datastoreSettings() {
@@ -311,7 +344,11 @@ public record ServerConfig(
 
     public JoinSettings joinSettings() {
         return new JoinSettings(
-                serverDirectory(), cluster.server(), tokens.token(), tokens.agentToken(), cluster.critical());
+                serverDirectory(),
+                cluster.server(),
+                tokens.token(),
+                tokens.agentToken(),
+                roles.isWitness() ? JoinSettings.OF_WITNESS : cluster.critical());
     }
 
     public Certificates.Settings certificates() {

@@ -6,9 +6,8 @@ import io.kvorum.controlplane.ApiSettings;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
-import io.kvorum.model.IpNetwork;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.OperatorError;
-import io.kvorum.server.config.OptionType.PortRange;
 import io.kvorum.server.config.ServerConfig.AdminKubeconfig;
 import io.kvorum.server.config.ServerConfig.Cluster;
 import io.kvorum.server.config.ServerConfig.HelmJobs;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,8 +42,6 @@ public final class ServerConfigReader {
 
     /** Placeholder for an invalid URL, which is reported as a problem. */
     private static final URI NOWHERE = URI.create("https://nowhere.invalid");
-
-    private static final String EVERY_ADDRESS = "0.0.0.0";
 
     private static final List<Option<Boolean>> CRITICAL_SWITCHES = List.of(
             ServerOptions.DISABLE_CLOUD_CONTROLLER,
@@ -86,28 +82,38 @@ public final class ServerConfigReader {
     }
 
     private ServerConfig read() {
-        String address = nodeAddress();
-        String bindAddress = ApiAddressArguments.bindAddress(settings, address);
-        NodeSettings node = node(address);
-        Map<String, String> apiServerArguments = settings.arguments(ServerOptions.KUBE_APISERVER_ARG);
-        ClusterNetwork network = network(apiServerArguments);
+        DeferredFlags deferred = DeferredFlags.read(settings);
+        ServerRoles roles = ServerRoles.read(settings, deferred);
+        boolean runsAgent = !settings.isOn(ServerOptions.DISABLE_AGENT) && !roles.isWitness();
+        var networks = new NetworkReader(settings);
+        ClusterNetwork network = networks.read();
+        NodeAddressSelector selector = NodeAddressSelector.read(settings, machine);
+        List<String> addresses = selector.select(
+                roles.isWitness() ? List.of(witnessFamily(network)) : IpFamily.allOf(network.clusterCidrs()), settings);
+        if (runsAgent) {
+            networks.checkNode(network, addresses);
+        }
+        String bindAddress = ApiAddressArguments.bindAddress(settings, addresses.getFirst());
+        NodeSettings node = node(addresses);
         Path dataDir = settings.get(NodeOptions.DATA_DIR).toAbsolutePath();
         return new ServerConfig(
                 dataDir,
-                listener(node, bindAddress),
+                listener(node, bindAddress, deferred),
                 new Tokens(
                         secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE),
                         secret(ServerOptions.AGENT_TOKEN, ServerOptions.AGENT_TOKEN_FILE)),
-                cluster(network),
+                cluster(network, deferred),
                 datastore(dataDir),
                 kubeconfig(),
                 network,
                 node,
-                !settings.isOn(ServerOptions.DISABLE_AGENT),
+                runsAgent,
+                roles,
+                deferred,
                 disabled(),
                 localVolumes(dataDir),
                 helmJobs(),
-                apiServerArguments,
+                settings.arguments(ServerOptions.KUBE_APISERVER_ARG),
                 settings.arguments(ServerOptions.ETCD_ARG),
                 settings.arguments(ServerOptions.KUBE_CONTROLLER_MANAGER_ARG),
                 settings.arguments(ServerOptions.KUBE_SCHEDULER_ARG),
@@ -117,6 +123,14 @@ public final class ServerConfigReader {
                 BackupOptions.read(settings),
                 NotificationSettingsReader.read(settings),
                 recovery());
+    }
+
+    /** A witness needs no ranges, so an IPv6 address in {@code --server} selects the family too. */
+    private IpFamily witnessFamily(ClusterNetwork network) {
+        return IpFamily.of(settings.find(ServerOptions.SERVER)
+                .map(URI::getHost)
+                .filter(IpFamily.IPV6::includes)
+                .orElse(network.clusterCidrs().getFirst()));
     }
 
     private List<String> disabled() {
@@ -178,18 +192,23 @@ public final class ServerConfigReader {
         return new Recovery(isReset, snapshot);
     }
 
-    private Listener listener(NodeSettings node, String bindAddress) {
+    private Listener listener(NodeSettings node, String bindAddress, DeferredFlags deferred) {
         int port = settings.get(ServerOptions.HTTPS_LISTEN_PORT);
-        @Nullable String virtualAddress = virtualAddress(node, bindAddress);
+        List<String> virtualAddresses = virtualAddresses(node, bindAddress);
+        Optional<String> external = IpFamily.of(node.address())
+                .first(node.externalAddresses())
+                .filter(_ -> !deferred.includes(NodeOptions.NODE_EXTERNAL_IP));
         return new Listener(
                 bindAddress,
                 port,
-                ApiAddressArguments.advertiseAddress(settings).orElse(reachableAddress(node, bindAddress)),
+                ApiAddressArguments.advertiseAddress(settings, IpFamily.of(node.address()))
+                        .or(() -> external)
+                        .orElse(reachableAddress(node, bindAddress)),
                 settings.find(ServerOptions.ADVERTISE_PORT).orElse(port),
                 balancerPort(),
-                virtualAddress,
-                servicePool(node, virtualAddress),
-                Stream.concat(settings.list(ServerOptions.TLS_SAN).stream(), Stream.ofNullable(virtualAddress))
+                virtualAddresses,
+                servicePool(node, virtualAddresses),
+                Stream.concat(settings.list(ServerOptions.TLS_SAN).stream(), virtualAddresses.stream())
                         .toList(),
                 settings.isOn(ServerOptions.TLS_SAN_SECURITY),
                 settings.isOn(ServerOptions.ETCD_EXPOSE_METRICS));
@@ -217,33 +236,33 @@ public final class ServerConfigReader {
         return settings.get(NodeOptions.LB_SERVER_PORT);
     }
 
-    private @Nullable String virtualAddress(NodeSettings node, String bindAddress) {
-        if (!settings.isSet(ServerOptions.VIRTUAL_IP)) {
-            return null;
+    private List<String> virtualAddresses(NodeSettings node, String bindAddress) {
+        List<String> addresses = NetworkReader.lastOfEachFamily(settings.list(ServerOptions.VIRTUAL_IP));
+        for (String address : addresses) {
+            boolean isInternal = node.addresses().contains(address);
+            if (isInternal || node.externalAddresses().contains(address)) {
+                settings.problem(
+                        "--virtual-ip %s is this node's own address%s; use an address that is not assigned to any host"
+                                .formatted(address, isInternal ? "" : " (--node-external-ip)"));
+            }
         }
-        String address = settings.find(ServerOptions.VIRTUAL_IP).orElse("");
-        if (address.equals(node.address()) || node.externalAddresses().contains(address)) {
-            settings.problem(
-                    "--virtual-ip %s is this node's own address%s; use an address that is not assigned to any host"
-                            .formatted(address, address.equals(node.address()) ? "" : " (--node-external-ip)"));
-        }
-        if (!bindAddress.equals(EVERY_ADDRESS)) {
+        if (!addresses.isEmpty() && !InetAddress.ofLiteral(bindAddress).isAnyLocalAddress()) {
             settings.problem("--virtual-ip requires the API server to listen on all addresses; remove --bind-address");
         }
-        return address;
+        return addresses;
     }
 
-    private AddressPool servicePool(NodeSettings node, @Nullable String virtualAddress) {
+    private AddressPool servicePool(NodeSettings node, List<String> virtualAddresses) {
         AddressPool pool = AddressPool.NONE;
         try {
             pool = AddressPool.of(settings.list(ServerOptions.VIRTUAL_IP_POOL));
         } catch (IllegalArgumentException e) {
             settings.problem(
-                    "--virtual-ip-pool must be IPv4 addresses such as 10.0.0.200-10.0.0.220 or 10.0.0.192/28, not \"%s\""
+                    "--virtual-ip-pool must be addresses such as 10.0.0.200-10.0.0.220 or 10.0.0.192/28, not \"%s\""
                             .formatted(e.getMessage()));
         }
-        Stream<String> ofNode = Stream.concat(Stream.of(node.address()), node.externalAddresses().stream());
-        for (String taken : Stream.concat(ofNode, Stream.ofNullable(virtualAddress))
+        Stream<String> ofNode = Stream.concat(node.addresses().stream(), node.externalAddresses().stream());
+        for (String taken : Stream.concat(ofNode, virtualAddresses.stream())
                 .filter(pool::contains)
                 .distinct()
                 .toList()) {
@@ -255,12 +274,13 @@ public final class ServerConfigReader {
         return pool;
     }
 
-    private Cluster cluster(ClusterNetwork network) {
+    private Cluster cluster(ClusterNetwork network, DeferredFlags deferred) {
         return new Cluster(
                 server(),
                 settings.isOn(ServerOptions.CLUSTER_INIT) || namesEmbeddedEtcd(),
                 settings.get(ServerOptions.FLANNEL_BACKEND),
                 !settings.isOn(ServerOptions.DISABLE_KUBE_PROXY),
+                deferred.isOn(settings, ServerOptions.FLANNEL_EXTERNAL_IP),
                 critical(network));
     }
 
@@ -275,9 +295,9 @@ public final class ServerConfigReader {
     /** Returns K3s's critical configuration values, which must be the same on all servers. */
     private SortedMap<String, String> critical(ClusterNetwork network) {
         SortedMap<String, String> critical = new TreeMap<>();
-        critical.put(ServerOptions.CLUSTER_CIDR.name(), network.clusterCidr().toString());
-        critical.put(ServerOptions.SERVICE_CIDR.name(), network.serviceCidr().toString());
-        critical.put(ServerOptions.CLUSTER_DNS.name(), network.clusterDns());
+        critical.put(ServerOptions.CLUSTER_CIDR.name(), String.join(",", network.clusterCidrs()));
+        critical.put(ServerOptions.SERVICE_CIDR.name(), String.join(",", network.serviceCidrs()));
+        critical.put(ServerOptions.CLUSTER_DNS.name(), String.join(",", network.clusterDns()));
         for (Option<String> option : List.of(
                 ServerOptions.CLUSTER_DOMAIN,
                 ServerOptions.FLANNEL_BACKEND,
@@ -294,7 +314,7 @@ public final class ServerConfigReader {
         return critical;
     }
 
-    NodeSettings node(String address) {
+    NodeSettings node(List<String> addresses) {
         String name =
                 settings.find(NodeOptions.NODE_NAME).orElse(machine.hostName()).toLowerCase(Locale.ROOT);
         if (settings.isOn(NodeOptions.WITH_NODE_ID)) {
@@ -314,10 +334,10 @@ public final class ServerConfigReader {
                 .forEach(taint -> settings.problem(
                         "--node-taint must be key=value:NoSchedule (or PreferNoSchedule, NoExecute), not \"%s\""
                                 .formatted(taint)));
-        KubeletChecks.report(settings, name, address);
+        KubeletChecks.report(settings, name, addresses);
         return new NodeSettings(
                 name,
-                address,
+                addresses,
                 settings.list(NodeOptions.NODE_EXTERNAL_IP),
                 dnsNames(),
                 settings.get(ServerOptions.BIND_ADDRESS),
@@ -355,29 +375,6 @@ public final class ServerConfigReader {
                 settings.isOn(NodeOptions.DOCKER));
     }
 
-    String nodeAddress() {
-        Optional<String> interfaceName = settings.find(NodeOptions.FLANNEL_IFACE);
-        if (!settings.isSet(NodeOptions.NODE_IP)) {
-            return interfaceName.map(this::addressOf).orElseGet(machine.address());
-        }
-        String address = settings.find(NodeOptions.NODE_IP).orElse("");
-        interfaceName
-                .filter(name -> !machine.addressOfInterface().apply(name).equals(Optional.of(address)))
-                .ifPresent(name -> settings.warning(
-                        "--flannel-iface %s does nothing with --node-ip %s: the pod network uses the interface that has that address"
-                                .formatted(name, address)));
-        return address;
-    }
-
-    private String addressOf(String interfaceName) {
-        return machine.addressOfInterface().apply(interfaceName).orElseGet(() -> {
-            settings.problem(
-                    "--flannel-iface %s: this host has no such network interface with an IPv4 address; see `ip address`"
-                            .formatted(interfaceName));
-            return "";
-        });
-    }
-
     private void check(String label, String node) {
         if (!LABEL.matcher(label).matches()) {
             settings.problem("--node-label must be key=value, not \"%s\"".formatted(label));
@@ -386,34 +383,6 @@ public final class ServerConfigReader {
                     ("--node-label %1$s: a node may not set this label on itself; remove the flag and run as an "
                                     + "administrator: kubectl label node %2$s %1$s")
                             .formatted(label, node));
-        }
-    }
-
-    private ClusterNetwork network(Map<String, String> apiServerArguments) {
-        IpNetwork pods = settings.get(ServerOptions.CLUSTER_CIDR);
-        IpNetwork services = settings.get(ServerOptions.SERVICE_CIDR);
-        PortRange ports = nodePorts(apiServerArguments);
-        String dns = settings.find(ServerOptions.CLUSTER_DNS).orElse(services.addressAt(10));
-        if (!settings.list(ServerOptions.DISABLE).contains(ServerConfig.CLUSTER_DNS)
-                && !IpNetwork.address(dns).map(services::contains).orElse(false)) {
-            settings.problem("--cluster-dns %s must be inside --service-cidr %s, unless --disable=coredns is set"
-                    .formatted(dns, services));
-        }
-        return new ClusterNetwork(
-                pods, services, ports.first(), ports.last(), dns, settings.get(ServerOptions.CLUSTER_DOMAIN));
-    }
-
-    /** Returns the node port range. The API server argument overrides the flag, as in K3s. */
-    private PortRange nodePorts(Map<String, String> apiServerArguments) {
-        Option<PortRange> option = ServerOptions.SERVICE_NODE_PORT_RANGE;
-        PortRange ofFlag = settings.get(option);
-        String argument = apiServerArguments.get(option.name());
-        try {
-            return argument == null ? ofFlag : option.type().parser().apply(argument);
-        } catch (IllegalArgumentException e) {
-            settings.problem("--kube-apiserver-arg %s must be %s, not \"%s\""
-                    .formatted(option.name(), option.expected(), argument));
-            return ofFlag;
         }
     }
 

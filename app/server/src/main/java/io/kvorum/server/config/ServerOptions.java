@@ -3,12 +3,13 @@ package io.kvorum.server.config;
 import static io.kvorum.server.config.OptionType.ARGUMENTS;
 import static io.kvorum.server.config.OptionType.BOOLEAN;
 import static io.kvorum.server.config.OptionType.BOOLEAN_OR_STRICT;
-import static io.kvorum.server.config.OptionType.CIDR;
+import static io.kvorum.server.config.OptionType.CIDRS;
 import static io.kvorum.server.config.OptionType.COUNT;
 import static io.kvorum.server.config.OptionType.CRON;
 import static io.kvorum.server.config.OptionType.FILE_MODE;
 import static io.kvorum.server.config.OptionType.INTERVAL;
 import static io.kvorum.server.config.OptionType.IP_ADDRESS;
+import static io.kvorum.server.config.OptionType.IP_ADDRESSES;
 import static io.kvorum.server.config.OptionType.LIST;
 import static io.kvorum.server.config.OptionType.PATH;
 import static io.kvorum.server.config.OptionType.PORT;
@@ -17,7 +18,6 @@ import static io.kvorum.server.config.OptionType.SECRET;
 import static io.kvorum.server.config.OptionType.SERVER_URL;
 import static io.kvorum.server.config.OptionType.STRING;
 
-import io.kvorum.model.IpNetwork;
 import io.kvorum.server.config.Option.Support;
 import io.kvorum.server.config.OptionType.PortRange;
 import io.kvorum.snapshots.S3Option;
@@ -63,7 +63,7 @@ public final class ServerOptions {
     public static final Option<Integer> HTTPS_LISTEN_PORT =
             LISTENER.flag("https-listen-port", PORT).defaultValue("6443").help("Port that the API server listens on");
     static final Option<String> ADVERTISE_ADDRESS = LISTENER.flag("advertise-address", IP_ADDRESS)
-            .computedDefault("the bind address, or the node IP")
+            .computedDefault("the external IP, the bind address, or the node IP")
             .help("IP address that the API server advertises to the cluster");
     static final Option<Integer> ADVERTISE_PORT = LISTENER.flag("advertise-port", PORT)
             .computedDefault("the listen port")
@@ -72,8 +72,9 @@ public final class ServerOptions {
             .help("Additional hostnames or IP addresses for the API server's certificate");
     static final Option<Boolean> TLS_SAN_SECURITY = LISTENER.flag("tls-san-security", BOOLEAN_OR_STRICT)
             .help("Do not add the addresses that nodes join through to the API server's certificate");
-    static final Option<String> VIRTUAL_IP = LISTENER.flag("virtual-ip", IP_ADDRESS)
-            .help("Unused IP address on the local network that fails over between servers; set it on all servers");
+    static final Option<String> VIRTUAL_IP = LISTENER.flag("virtual-ip", IP_ADDRESSES)
+            .help(
+                    "Unused IP address on the local network that fails over between servers, one per IP family; set it on all servers");
     static final Option<String> VIRTUAL_IP_POOL = LISTENER.flag("virtual-ip-pool", LIST)
             .help("Unused IP addresses for Services that request a dedicated one, such as 10.0.0.200-10.0.0.220");
 
@@ -128,26 +129,27 @@ public final class ServerOptions {
             .variable("K3S_KUBECONFIG_GROUP")
             .help("Group that owns the admin kubeconfig");
 
-    static final Option<IpNetwork> CLUSTER_CIDR =
-            NETWORK.flag("cluster-cidr", CIDR).defaultValue("10.42.0.0/16").help("IPv4 range for pod IPs");
-    static final Option<IpNetwork> SERVICE_CIDR =
-            NETWORK.flag("service-cidr", CIDR).defaultValue("10.43.0.0/16").help("IPv4 range for Service cluster IPs");
+    static final Option<String> CLUSTER_CIDR = NETWORK.flag("cluster-cidr", CIDRS)
+            .defaultValue("10.42.0.0/16")
+            .help("Range for pod IPs; for dual stack, an IPv4 and an IPv6 range");
+    static final Option<String> SERVICE_CIDR = NETWORK.flag("service-cidr", CIDRS)
+            .defaultValue("10.43.0.0/16")
+            .help("Range for Service cluster IPs; for dual stack, an IPv4 and an IPv6 range");
     static final Option<PortRange> SERVICE_NODE_PORT_RANGE = NETWORK.flag("service-node-port-range", PORT_RANGE)
             .defaultValue("30000-32767")
             .help("Port range for NodePort Services");
-    static final Option<String> CLUSTER_DNS = NETWORK.flag("cluster-dns", IP_ADDRESS)
+    static final Option<String> CLUSTER_DNS = NETWORK.flag("cluster-dns", IP_ADDRESSES)
             .computedDefault("address 10 of --service-cidr")
             .help("Cluster IP of the DNS Service");
     static final Option<String> CLUSTER_DOMAIN =
             NETWORK.flag("cluster-domain", STRING).defaultValue("cluster.local").help("DNS domain of the cluster");
     static final Option<String> FLANNEL_BACKEND = NETWORK.flag("flannel-backend", STRING)
             .defaultValue("vxlan")
-            .help("Pod network backend: vxlan, host-gw, or none to install another CNI plugin");
+            .help("Pod network backend: vxlan, host-gw, wireguard-native, or none to install another CNI plugin");
     static final Option<Boolean> FLANNEL_IPV6_MASQ =
-            NETWORK.flag("flannel-ipv6-masq", BOOLEAN).ignored().help("Masquerade the IPv6 traffic of pods");
-    static final Option<Boolean> FLANNEL_EXTERNAL_IP = NETWORK.flag("flannel-external-ip", BOOLEAN)
-            .ignored()
-            .help("Use external node IPs for pod traffic between nodes");
+            NETWORK.flag("flannel-ipv6-masq", BOOLEAN).help("Masquerade the IPv6 traffic of pods");
+    static final Option<Boolean> FLANNEL_EXTERNAL_IP =
+            NETWORK.flag("flannel-external-ip", BOOLEAN).help("Use external node IPs for pod traffic between nodes");
     static final Option<String> EGRESS_SELECTOR_MODE = NETWORK.flag("egress-selector-mode", STRING)
             .defaultValue("agent")
             .help(
@@ -182,7 +184,7 @@ public final class ServerOptions {
             .help(
                     "Packaged components to disable: coredns, traefik, servicelb, local-storage, metrics-server, runtimes, or a manifest in server/manifests");
     static final Option<Boolean> DISABLE_SCHEDULER =
-            COMPONENTS.flag("disable-scheduler", BOOLEAN).ignored().help("Disable the scheduler");
+            COMPONENTS.flag("disable-scheduler", BOOLEAN).help("Disable the scheduler");
     static final Option<Boolean> DISABLE_CLOUD_CONTROLLER = COMPONENTS
             .flag("disable-cloud-controller", BOOLEAN)
             .help("Do not set node provider IDs, to run an external cloud controller manager");
@@ -195,11 +197,15 @@ public final class ServerOptions {
             .flag("disable-helm-controller", BOOLEAN)
             .help("Disable the Helm controller, which installs HelmCharts");
     static final Option<Boolean> DISABLE_APISERVER =
-            COMPONENTS.flag("disable-apiserver", BOOLEAN).ignored().help("Disable the API server");
+            COMPONENTS.flag("disable-apiserver", BOOLEAN).help("Do not offer the Kubernetes API to other hosts");
     static final Option<Boolean> DISABLE_CONTROLLER_MANAGER =
-            COMPONENTS.flag("disable-controller-manager", BOOLEAN).ignored().help("Disable the controller manager");
-    static final Option<Boolean> DISABLE_ETCD =
-            COMPONENTS.flag("disable-etcd", BOOLEAN).ignored().help("Disable embedded etcd");
+            COMPONENTS.flag("disable-controller-manager", BOOLEAN).help("Disable the controller manager");
+    static final Option<Boolean> DISABLE_ETCD = COMPONENTS
+            .flag("disable-etcd", BOOLEAN)
+            .help("Do not run an etcd member, and use those of the cluster at --server");
+    static final Option<Boolean> WITNESS = COMPONENTS
+            .flag("witness", BOOLEAN)
+            .help("Run only an etcd member, as the third vote for two servers; it stores the cluster's data");
     static final Option<Boolean> DISABLE_AGENT =
             COMPONENTS.flag("disable-agent", BOOLEAN).help("Do not run a kubelet on this server");
     static final Option<Boolean> SECRETS_ENCRYPTION = COMPONENTS

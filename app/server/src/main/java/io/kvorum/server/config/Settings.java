@@ -151,6 +151,11 @@ public final class Settings {
         review.add(option.name() + ":" + key, Impact.UNSUPPORTED, reason);
     }
 
+    /** Like {@link #reportUnsupported}, for a flag. */
+    void reportIgnored(Option<?> option, String reason) {
+        review.add(option.name(), Impact.UNSUPPORTED, reason);
+    }
+
     /** Like {@link #reportUnsupported}, for an argument that may restrict access. Also removes it from {@link #arguments}. */
     void reject(Option<?> option, String key, String reason) {
         Map<String, String> rest = new TreeMap<>(arguments(option));

@@ -7,6 +7,8 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.HostOutage;
+import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.proxy.NodeProber;
@@ -67,10 +69,11 @@ public final class OutageReporter implements AutoCloseable {
                 .filter(node -> !serverName.equals(node.getMetadata().getName()))
                 .toList());
         Set<String> down = detector.downHosts(all, prober.silences(), System.nanoTime());
-        int servers = down.isEmpty() ? 0 : votingServers();
+        List<ClusterMember> servers = down.isEmpty() ? List.of() : membership.servers();
         for (Node node : all) {
             Node wanted = down.contains(node.getMetadata().getName())
-                    ? HostOutage.withReport(node, serverName, OutageDetector.requiredReports(node, servers))
+                    ? HostOutage.withReport(
+                            node, serverName, OutageDetector.requiredReports(node, reporters(node, servers)))
                     : HostOutage.withoutReport(node, serverName);
             if (!wanted.equals(node)) {
                 update(wanted);
@@ -78,10 +81,12 @@ public final class OutageReporter implements AutoCloseable {
         }
     }
 
-    private int votingServers() {
-        return (int) membership.servers().stream()
-                .filter(server -> !server.isLearner())
+    /** A witness reports nothing. It lets only one of two separated servers write, so one report about the other is enough. */
+    private static int reporters(Node node, List<ClusterMember> servers) {
+        int full = (int) servers.stream()
+                .filter(server -> !server.isLearner() && !server.isWitness())
                 .count();
+        return full == 2 && NodeClaims.isServer(node) && servers.stream().anyMatch(ClusterMember::isWitness) ? 1 : full;
     }
 
     /** After a conflict, usually with another server's report, the next run decides again. */

@@ -1,5 +1,6 @@
 package io.kvorum.server.health;
 
+import io.kvorum.membership.JoinSettings;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.schedule.CronTimes;
 import io.kvorum.snapshots.SnapshotSettings;
@@ -11,7 +12,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,10 +43,11 @@ public final class DoctorSettings {
         ServerConfig.Listener listener = config.listener();
         List<String> own = new ArrayList<>(List.of(config.node().address(), listener.advertiseAddress()));
         own.addAll(config.node().externalAddresses());
+        own.addAll(config.node().addresses());
         SortedMap<String, String> shared = new TreeMap<>();
         listener.tlsSans()
                 .forEach(name ->
-                        shared.put(name, name.equals(listener.virtualAddress()) ? "--virtual-ip" : "--tls-san"));
+                        shared.put(name, listener.virtualAddresses().contains(name) ? "--virtual-ip" : "--tls-san"));
         URI joinUrl = config.cluster().server();
         if (joinUrl != null) {
             shared.putIfAbsent(host(joinUrl), "--server");
@@ -56,18 +57,22 @@ public final class DoctorSettings {
                 config.runsAgent(),
                 own.stream().distinct().toList(),
                 shared,
-                flags(config));
+                config.roles().isWitness() ? JoinSettings.OF_WITNESS : flags(config));
     }
 
     private static SortedMap<String, String> flags(ServerConfig config) {
         SortedMap<String, String> flags = new TreeMap<>(config.cluster().critical());
         flags.remove("disable=servicelb");
+        if (!config.roles().servesApi()) {
+            flags.put(ServerProfile.WITHOUT_API, "true");
+            return flags;
+        }
         flags.put("disable", String.join(",", new TreeSet<>(config.disabled())));
         flags.put("disable-kube-proxy", Boolean.toString(!config.cluster().leadsServices()));
         flags.put(
                 "service-node-port-range",
                 config.network().firstNodePort() + "-" + config.network().lastNodePort());
-        flags.put("virtual-ip", Objects.requireNonNullElse(config.listener().virtualAddress(), ""));
+        flags.put("virtual-ip", String.join(",", config.listener().virtualAddresses()));
         flags.put("etcd-arg=quota-backend-bytes", config.etcdArguments().getOrDefault("quota-backend-bytes", ""));
         API_SERVER_ARGUMENTS.forEach(key -> flags.put(
                 "kube-apiserver-arg=" + key, config.apiserverArguments().getOrDefault(key, "")));
@@ -79,7 +84,8 @@ public final class DoctorSettings {
 
     public static HostPlan host(ServerConfig config, Instant now) {
         String endpoint = config.datastore().endpoint();
-        boolean isLocal = endpoint.isEmpty() || endpoint.startsWith("sqlite");
+        boolean isLocal = (endpoint.isEmpty() || endpoint.startsWith("sqlite"))
+                && !config.roles().usesRemoteEtcd();
         SnapshotSettings snapshots = config.snapshots();
         return new HostPlan(
                 config.node().address(),

@@ -21,7 +21,7 @@ public final class HealthComponents {
         StatusService status = StatusStartup.create(context, datastore);
         List<ServerComponent> components = new ArrayList<>(List.of(status));
         components.addAll(StatusPageStartup.create(context, status::status));
-        components.addAll(DoctorStartup.create(context));
+        components.add(DoctorStartup.create(context.config(), context.membership(), context.clock()));
         components.addAll(MetricsListeners.create(context));
         components.add(notifications(context, status));
         return components;

@@ -3,12 +3,14 @@ package io.kvorum.server.health;
 import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.store.RemoteEtcd;
 import io.kvorum.snapshots.Snapshots;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.status.DatastoreProbe;
 import io.kvorum.status.DatastoreProbe.Usage;
 import io.kvorum.status.EtcdProbe;
 import io.kvorum.status.ExternalProbe;
+import io.kvorum.status.RemoteEtcdProbe;
 import io.kvorum.status.StatusService;
 import io.kvorum.status.UnsupportedSettings;
 import io.kvorum.store.Store;
@@ -46,8 +48,15 @@ final class StatusStartup {
     private static DatastoreProbe probe(ServerContext context, @Nullable SelectedDatastore datastore) {
         ServerConfig config = context.config();
         Store store = context.store().store();
+        if (context.store() instanceof RemoteEtcd) {
+            var source = new ExternalProbe.Source("etcd", store, true, () -> Usage.UNKNOWN, List::of);
+            return new RemoteEtcdProbe(
+                    ExternalProbe.of(source, config.node().name(), config.node().address()),
+                    config.node().name(),
+                    context.membership()::servers);
+        }
         if (datastore == null) {
-            return new EtcdProbe((EmbeddedStore) store, config.node().name());
+            return new EtcdProbe((EmbeddedStore) store, config.node().name(), context.membership()::servers);
         }
         long quotaBytes =
                 datastore.isShared() ? 0 : config.controlPlane().quotaBytes().orElse(0);

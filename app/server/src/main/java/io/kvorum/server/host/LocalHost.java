@@ -1,5 +1,7 @@
 package io.kvorum.server.host;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.OperatorError;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
@@ -24,13 +26,14 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads this host's name, IP addresses and node ID. */
 public final class LocalHost {
     /** Prefixes of virtual interfaces, whose addresses cannot be the node IP. */
     private static final List<String> NOT_OURS = List.of("cni", "flannel", "veth", "docker", "kube");
 
-    private static final Pattern LISTED = Pattern.compile(" inet ([0-9.]+)(/[0-9]+)?");
+    private static final Pattern LISTED = Pattern.compile(" inet6? ([0-9a-f.:]+)(/[0-9]+)?");
     private static final Duration LISTING_LIMIT = Duration.ofSeconds(10);
 
     private static final Path NODE_ID = Path.of("/etc/rancher/node/id");
@@ -73,22 +76,46 @@ public final class LocalHost {
         }
     }
 
-    private static String address() {
-        return addressOfDefaultRoute()
-                .or(LocalHost::firstAddress)
-                .orElseThrow(
-                        () -> new OperatorError("this host has no IPv4 address other than loopback; set --node-ip"));
+    private static Optional<String> address(IpFamily family) {
+        if (family == IpFamily.IPV4) {
+            return addressOfDefaultRoute(family).or(LocalHost::firstAddress);
+        }
+        // The route's source may be a temporary address.
+        return Stream.of(IpFamily.IPV6, IpFamily.IPV4)
+                .flatMap(each -> addressOfDefaultRoute(each).stream())
+                .flatMap(LocalHost::interfaceOf)
+                .flatMap(name -> addressOf(name, family).stream())
+                .findFirst()
+                .or(() -> ownInterfaces()
+                        .flatMap(each -> addressOf(each.getName(), family).stream())
+                        .findFirst());
+    }
+
+    private static Stream<String> interfaceOf(String address) {
+        return ownInterfaces()
+                .filter(each -> each.inetAddresses().anyMatch(InetAddress.ofLiteral(address)::equals))
+                .map(NetworkInterface::getName);
+    }
+
+    private static Stream<NetworkInterface> ownInterfaces() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .filter(network -> NOT_OURS.stream().noneMatch(network.getName()::startsWith));
+        } catch (IOException e) {
+            return Stream.empty();
+        }
     }
 
     /** Returns the local address of the default route. Connects a datagram socket for this, which looks up the route and sends nothing. */
-    private static Optional<String> addressOfDefaultRoute() {
+    private static Optional<String> addressOfDefaultRoute(IpFamily family) {
         try (var socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress(InetAddress.ofLiteral("198.51.100.1"), 9));
+            socket.connect(
+                    new InetSocketAddress(InetAddress.ofLiteral(family.select("198.51.100.1", "2001:db8::1")), 9));
             InetAddress local = socket.getLocalAddress();
-            return local instanceof Inet4Address && !local.isAnyLocalAddress() && !local.isLoopbackAddress()
-                    ? Optional.of(local.getHostAddress())
+            return !local.isAnyLocalAddress() && !local.isLoopbackAddress()
+                    ? Optional.of(IpNetwork.of(local).addressText())
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
@@ -97,12 +124,21 @@ public final class LocalHost {
      * Returns the address of the interface. If the default route uses this interface, the result is the same as without {@code
      * --flannel-iface}.
      */
-    private static Optional<String> addressOf(String interfaceName) {
+    private static Optional<String> addressOf(String interfaceName, IpFamily family) {
         try {
             Command list = Command.of(
-                    LISTING_LIMIT, "ip", "-o", "-4", "address", "show", "dev", interfaceName, "scope", "global");
+                    LISTING_LIMIT,
+                    "ip",
+                    "-o",
+                    family.select("-4", "-6"),
+                    "address",
+                    "show",
+                    "dev",
+                    interfaceName,
+                    "scope",
+                    "global");
             List<String> addresses = addressesIn(list.run().output());
-            return addressOfDefaultRoute()
+            return addressOfDefaultRoute(family)
                     .filter(addresses::contains)
                     .or(() -> addresses.stream().findFirst());
         } catch (CommandFailed e) {
@@ -114,28 +150,24 @@ public final class LocalHost {
     }
 
     /**
-     * Returns the addresses in the order of assignment, with /32 addresses last: keepalived and kube-vip move those between hosts.
+     * Returns the addresses in the order of assignment, without short-lived IPv6 ones, and with /32 and /128 addresses last: keepalived and kube-vip move those between hosts.
      *
      * @param listed the output of {@code ip -o}
      */
     static List<String> addressesIn(String listed) {
-        return LISTED.matcher(listed)
+        return LISTED.matcher(listed.replaceAll("(?m)^.* inet6 .* (temporary|deprecated|dadfailed) .*$", ""))
                 .results()
-                .sorted(Comparator.comparing((MatchResult each) -> "/32".equals(each.group(2))))
+                .sorted(Comparator.comparing(
+                        (MatchResult each) -> ("/" + IpFamily.of(each.group(1)).bits()).equals(each.group(2))))
                 .map(each -> each.group(1))
                 .toList();
     }
 
     private static Optional<String> firstAddress() {
-        try {
-            return NetworkInterface.networkInterfaces()
-                    .filter(network -> NOT_OURS.stream().noneMatch(network.getName()::startsWith))
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
-                    .map(InetAddress::getHostAddress)
-                    .findFirst();
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        return ownInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+                .map(InetAddress::getHostAddress)
+                .findFirst();
     }
 }

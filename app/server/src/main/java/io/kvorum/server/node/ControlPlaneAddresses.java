@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class ControlPlaneAddresses {
     /** A host with an optional port, also inside MySQL's {@code tcp(...)}. */
     private static final Pattern HOST =
-            Pattern.compile("(?:\\w+://)?(?:tcp\\()?([\\w.-]++)(?::(\\d{1,5}))?(?:[)/?].*)?");
+            Pattern.compile("(?:\\w+://)?(?:tcp\\()?([\\w.-]++|\\[[0-9a-fA-F:]+])(?::(\\d{1,5}))?(?:[)/?].*)?");
 
     private static final Map<String, Integer> DATABASE_PORTS =
             Map.of("mysql", 3306, "postgres", 5432, "postgresql", 5432, "http", 2379, "https", 2379);
@@ -32,7 +32,7 @@ public final class ControlPlaneAddresses {
         ServerConfig.Listener listener = config.listener();
         return new ControlPlaneAccess(
                 List.of(listener.port(), listener.localPort()),
-                Stream.concat(Stream.of(listener.advertiseAddress()), Stream.ofNullable(listener.virtualAddress()))
+                Stream.concat(Stream.of(listener.advertiseAddress()), listener.virtualAddresses().stream())
                         .toList(),
                 Stream.concat(
                                 Stream.ofNullable(config.cluster().server()).map(ControlPlaneAddresses::endpoint),

@@ -19,6 +19,7 @@ import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.network.proxy.ControlPlaneAccess;
 import io.kvorum.network.proxy.ProxyArguments;
@@ -156,9 +157,12 @@ public final class KubeletStartup {
                                         ResolvConfFiles.of(config.node().resolvConf(), config.agentDirectory()),
                                         network.clusterDns(),
                                         network.clusterDomain(),
-                                        network.clusterCidr().toString(),
-                                        network.serviceCidr().toString(),
-                                        config.cluster().flannelBackend())
+                                        network.clusterCidrs(),
+                                        network.serviceCidrs(),
+                                        flannel(
+                                                config.cluster().flannelBackend(),
+                                                config.cluster().masqueradesIpv6(),
+                                                config.cluster().usesExternalAddresses()))
                                 .with(
                                         config.cluster().enforcesPolicies(),
                                         config.cluster().leadsServices(),
@@ -209,7 +213,7 @@ public final class KubeletStartup {
         return new KubeletConfig(
                 new KubeletConfig.Identity(
                         node.name(),
-                        node.address(),
+                        node.addresses(),
                         node.externalAddresses(),
                         Version.CURRENT.kubernetes(),
                         providerId(setup, arguments),
@@ -221,7 +225,7 @@ public final class KubeletStartup {
                         List.of(),
                         node.dnsNames()),
                 paths,
-                setup.network().withProxy(ProxyArguments.read(node.proxyArguments(), node.address())),
+                setup.network().withProxy(ProxyArguments.read(node.proxyArguments(), node.addresses())),
                 new KubeletConfig.Images(node.pauseImage(), PULL_LIMIT),
                 KubeletConfig.Limits.of(arguments, setup.failOver().leaseRenewal()),
                 listener(node, serving, setup.listener().callers()),
@@ -244,19 +248,19 @@ public final class KubeletStartup {
 
     public static KubeletConfig.Network network(
             ResolvConfFiles nameServers,
-            String clusterDns,
+            List<String> clusterDns,
             String clusterDomain,
-            String clusterCidr,
-            String serviceCidr,
-            String flannelBackend) {
+            List<String> clusterCidrs,
+            List<String> serviceCidrs,
+            Optional<FlannelSettings> flannel) {
         return new KubeletConfig.Network(
                 clusterDns,
                 clusterDomain,
-                clusterCidr,
-                serviceCidr,
+                clusterCidrs,
+                serviceCidrs,
                 nameServers.pods().toString(),
                 nameServers.clusterDns().toString(),
-                overlay(flannelBackend),
+                flannel,
                 true,
                 true,
                 ControlPlaneAccess.NONE,
@@ -264,14 +268,20 @@ public final class KubeletStartup {
                 ProxyOptions.NONE);
     }
 
+    public static Optional<FlannelSettings> flannel(
+            String backend, boolean masqueradesIpv6, boolean usesExternalAddresses) {
+        return overlay(backend).map(each -> new FlannelSettings(each, masqueradesIpv6, usesExternalAddresses));
+    }
+
     private static Optional<OverlayConfig.Backend> overlay(String flannelBackend) {
         return switch (flannelBackend) {
             case "vxlan" -> Optional.of(OverlayConfig.Backend.VXLAN);
             case "host-gw" -> Optional.of(OverlayConfig.Backend.HOST_GATEWAY);
+            case "wireguard-native" -> Optional.of(OverlayConfig.Backend.WIREGUARD);
             case "none" -> Optional.empty();
             default ->
-                throw new OperatorError(
-                        "--flannel-backend must be vxlan, host-gw or none, not \"%s\"".formatted(flannelBackend));
+                throw new OperatorError("--flannel-backend must be vxlan, host-gw, wireguard-native or none, not \"%s\""
+                        .formatted(flannelBackend));
         };
     }
 
@@ -296,8 +306,7 @@ public final class KubeletStartup {
 
     private static ReloadableKeyManager servingKeys(ServerConfig config, ServerCertificates certificates) {
         NodeSettings node = config.node();
-        return certificates.live(
-                certificates.kubeletServing(node.name(), List.of(node.address()), config.agentDirectory()));
+        return certificates.live(certificates.kubeletServing(node.name(), node.addresses(), config.agentDirectory()));
     }
 
     private static SortedMap<String, String> labels(List<String> flags, List<String> arguments) {

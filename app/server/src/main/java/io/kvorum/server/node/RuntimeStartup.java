@@ -9,8 +9,8 @@ import io.kvorum.membership.node.ClusterSettings;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import io.kvorum.server.config.ServerConfig.RuntimeFlags;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ public final class RuntimeStartup {
         return RuntimeNetwork.of(
                 KubeletStartup.podNetwork(config.cluster().flannelBackend()),
                 network.clusterDomain(),
-                List.of(network.clusterCidr().toString(), network.serviceCidr().toString()),
+                network.allCidrs(),
                 System.getenv());
     }
 
@@ -33,7 +33,8 @@ public final class RuntimeStartup {
         return RuntimeNetwork.of(
                 KubeletStartup.podNetwork(cluster.flannelBackend()),
                 cluster.clusterDomain(),
-                List.of(cluster.clusterCidr(), cluster.serviceCidr()),
+                Stream.concat(cluster.clusterCidrs().stream(), cluster.serviceCidrs().stream())
+                        .toList(),
                 System.getenv());
     }
 

@@ -15,6 +15,7 @@ import io.kvorum.client.objects.BuiltInDns;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.dns.DnsConfig;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +78,8 @@ final class DnsObjects implements AutoCloseable {
                 .getAnnotations()
                 .getOrDefault("kvorum.io/bound-ports", "")
                 .split(","));
-        String prefix = "UDP/" + DnsConfig.LOCAL_ADDRESS + ":";
+
+        String prefix = "UDP/" + DnsConfig.localAddress(IpFamily.IPV4) + ":";
         return NodeClaims.isServer(node)
                 && sockets.contains(prefix + 53)
                 && !sockets.contains(prefix + DnsConfig.LOCAL_PORT);

@@ -53,12 +53,7 @@ public record HelmControllerStartup(ServerConfig config) {
             String others = environment.getOrDefault("NO_PROXY", environment.getOrDefault("no_proxy", ""));
             proxies.put(
                     "NO_PROXY",
-                    String.join(
-                            ",",
-                            others,
-                            ".svc," + network.clusterDomain(),
-                            network.clusterCidr().toString(),
-                            network.serviceCidr().toString()));
+                    String.join(",", others, ".svc," + network.clusterDomain(), String.join(",", network.allCidrs())));
         }
         return proxies;
     }

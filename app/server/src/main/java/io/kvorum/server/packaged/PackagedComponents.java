@@ -17,7 +17,6 @@ import io.kvorum.servicelb.ServiceLoadBalancer;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Starts the packaged components that run on the leader. {@code --disable} turns each off by name. */
@@ -86,7 +85,7 @@ public final class PackagedComponents {
                         EtcdApiStartup.CLIENT_PORT,
                         ControlPlaneSettings.PEER_PORT)),
                 config.listener().servicePool(),
-                Optional.ofNullable(config.listener().virtualAddress()).filter(address -> !address.contains(":")),
+                config.listener().virtualAddresses(),
                 !config.cluster().hasCloudController());
     }
 }

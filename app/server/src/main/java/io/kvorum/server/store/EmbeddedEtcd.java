@@ -1,7 +1,6 @@
 package io.kvorum.server.store;
 
 import io.kvorum.client.objects.NodeState;
-import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.EmbeddedStoreStartup;
 import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.datastore.DatastoreMigration;
@@ -9,16 +8,19 @@ import io.kvorum.datastore.PortProbe;
 import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.etcdserver.backend.EtcdServerConfig;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.KnownServersFile;
+import io.kvorum.membership.LeaderHandover;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.PointInTimeContent;
@@ -32,6 +34,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -56,6 +59,7 @@ public final class EmbeddedEtcd implements ServerStore {
     private StoreOrigin origin = StoreOrigin.DISK;
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
+    private @Nullable LeaderHandover handover;
 
     /** @param parts collects the started components */
     public EmbeddedEtcd(ServerConfig config, ShutdownStack parts, InstantSource clock) {
@@ -101,7 +105,7 @@ public final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
-    public ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException {
+    public ClusterMembership open(ServerFiles files) throws InterruptedException {
         // Check first: a member that starts and is then stopped again logs errors.
         PortProbe.requireFree(config.controlPlane().peer());
         JRaftLog log = EmbeddedStoreStartup.log(
@@ -109,7 +113,11 @@ public final class EmbeddedEtcd implements ServerStore {
         if (join != null) {
             join.addedAt(files.member().id()).ifPresent(log::resumeJoin);
         }
-        EmbeddedStoreStartup.Opened opened = plane.openStore(log);
+        EmbeddedStoreStartup.Opened opened = EmbeddedStoreStartup.start(config.controlPlane(), log, parts, clock);
+        handover = new LeaderHandover(opened.store(), log);
+        if (config.roles().isWitness()) {
+            parts.started("leader handover", handover.startOnWitness());
+        }
         store = opened.store();
         // An interrupted reset may have updated only the log.
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), directory());
@@ -131,6 +139,28 @@ public final class EmbeddedEtcd implements ServerStore {
         KnownServersFile.saveIfPossible(
                 config.serverDirectory(), store(), member, config.listener().port());
         store().spaceMaintenance().start(config.isAutoDefragEnabled());
+        serveClients(files, member);
+        return new EtcdMembership(
+                config.serverDirectory(),
+                store(),
+                member,
+                config.listener().port(),
+                config.roles().servesApi());
+    }
+
+    /** A witness publishes no client URL, by which the other members recognize it. */
+    private void serveClients(ServerFiles files, MemberIdentity member) {
+        if (config.roles().isWitness()) {
+            List<String> peerUrls = List.of(EtcdApiStartup.peerUrl(config.node().address()));
+            parts.started(
+                    "member description",
+                    BackgroundTask.named("witness-description")
+                            .untilSuccess()
+                            .expecting(StoreException.class)
+                            .uninterruptible()
+                            .start(() -> store().members().describeSelf(member.name(), peerUrls, List.of())));
+            return;
+        }
         EtcdServerConfig served = EtcdApiStartup.config(
                 config.controlPlane(),
                 config.listener().exposesStoreMetrics(),
@@ -139,8 +169,6 @@ public final class EmbeddedEtcd implements ServerStore {
                 member);
         EtcdApiStartup.reportUnserved(config.controlPlane(), served, parts);
         parts.started("etcd API", EtcdApiStartup.start(served, store()));
-        return new EtcdMembership(
-                config.serverDirectory(), store(), member, config.listener().port());
     }
 
     /** Waits until the membership of a new cluster is durable, because later starts read it from the log. */
@@ -211,7 +239,22 @@ public final class EmbeddedEtcd implements ServerStore {
     @Override
     public void handOverLeadership() {
         if (store != null && !store.isDamaged()) { // a damaged member has closed its log
-            store.handOverLeadership();
+            if (!handOverToServer()) {
+                store.handOverLeadership();
+            }
+        }
+    }
+
+    /** A witness might return the leadership to this server. */
+    private boolean handOverToServer() {
+        try {
+            return handover != null
+                    && store().leadership().isSelf()
+                    && store().members().all().stream().anyMatch(ClusterMember::isWitness)
+                    && handover.attempt();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 

@@ -1,7 +1,6 @@
 package io.kvorum.server.store;
 
 import io.kvorum.certificates.SharedBootstrapData;
-import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.datastore.DatastoreMarkerFile;
@@ -157,7 +156,7 @@ public final class ExternalDatastore implements ServerStore {
     }
 
     @Override
-    public ClusterMembership open(ControlPlane plane, ServerFiles files) {
+    public ClusterMembership open(ServerFiles files) {
         if (datastore.isShared()) {
             return new DatastoreMembership(
                     store(), files.member(), config.listener().port(), null);

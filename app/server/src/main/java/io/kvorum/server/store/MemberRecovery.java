@@ -83,7 +83,9 @@ final class MemberRecovery {
     }
 
     private ServerJoin prepareJoin(JoinSettings settings) throws InterruptedException {
-        return ServerJoin.prepare(settings, new ProviderJoinCheck(ServerFiles.providerArguments(config)));
+        return ServerJoin.prepare(
+                settings,
+                config.roles().isWitness() ? _ -> {} : new ProviderJoinCheck(ServerFiles.providerArguments(config)));
     }
 
     private JoinSettings awaitHealthyPeers(String problem) throws InterruptedException {

@@ -1,6 +1,5 @@
 package io.kvorum.server.store;
 
-import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.snapshot.PointInTimeContent;
@@ -25,7 +24,7 @@ public interface ServerStore {
      *
      * @throws io.kvorum.model.OperatorError if the datastore cannot be opened
      */
-    ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException;
+    ClusterMembership open(ServerFiles files) throws InterruptedException;
 
     /** Returns the store. Call it only after {@link #open}. */
     Store store();

@@ -13,17 +13,15 @@ final class SubjectAltNames {
     private SubjectAltNames() {}
 
     static ServerCertificates.Names of(ServerConfig config, MemberIdentity member) {
-        List<String> local = List.of(
-                "127.0.0.1",
-                "::1",
-                "localhost",
-                config.node().name(),
-                config.node().address());
+        List<String> local = Stream.concat(
+                        Stream.of("127.0.0.1", "::1", "localhost", config.node().name()),
+                        config.node().addresses().stream())
+                .toList();
         List<String> api = new ArrayList<>(local);
         api.add(config.listener().advertiseAddress());
         api.add(config.listener().host());
         api.addAll(config.node().externalAddresses());
-        api.add(config.network().serviceCidr().addressAt(1));
+        api.add(config.network().apiServiceAddress());
         String domain = config.network().clusterDomain();
         api.addAll(List.of(
                 "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc." + domain));

@@ -31,7 +31,7 @@ class ServerConfigTest {
 
         assertThat(config.dataDir()).isEqualTo(Path.of("/var/lib/rancher/k3s"));
         assertThat(config.listener().port()).isEqualTo(6443);
-        assertThat(config.network().clusterDns()).isEqualTo("10.43.0.10");
+        assertThat(config.network().clusterDns()).containsExactly("10.43.0.10");
         assertThat(config.kubeconfig().mode()).isNull();
         assertThat(config.node().name()).isEqualTo("box");
     }
@@ -49,7 +49,7 @@ class ServerConfigTest {
     void apiServerCertificateIncludesTheVirtualAddress() {
         ServerConfig config = read(List.of("--virtual-ip", "10.0.0.100", "--tls-san", "edge.local"), Map.of());
 
-        assertThat(config.listener().virtualAddress()).isEqualTo("10.0.0.100");
+        assertThat(config.listener().virtualAddresses()).containsExactly("10.0.0.100");
         assertThat(config.listener().tlsSans()).containsExactly("edge.local", "10.0.0.100");
     }
 
@@ -396,9 +396,9 @@ class ServerConfigTest {
                 settings(arguments, environment),
                 new HostInfo(
                         "box",
-                        () -> "192.0.2.7",
+                        _ -> Optional.of("192.0.2.7"),
                         () -> "0123abcd",
-                        interfaceName -> Optional.of("10.0.0.7").filter(_ -> interfaceName.equals("eth1"))));
+                        (interfaceName, _) -> Optional.of("10.0.0.7").filter(_ -> interfaceName.equals("eth1"))));
     }
 
     @Test
@@ -464,7 +464,7 @@ class ServerConfigTest {
         assertThat(read(List.of("--cluster-dns=192.0.2.53", "--disable=coredns"), Map.of())
                         .network()
                         .clusterDns())
-                .isEqualTo("192.0.2.53");
+                .containsExactly("192.0.2.53");
         assertThatThrownBy(() -> read(List.of("--cluster-dns=192.0.2.53"), Map.of()))
                 .hasMessageContaining("must be inside --service-cidr");
     }

@@ -59,7 +59,7 @@ class EtcdMembershipTest {
 
     @Test
     void otherServersHaveTheConfiguredApiPort() {
-        try (var membership = new EtcdMembership(directory, first, FIRST, 7443)) {
+        try (var membership = new EtcdMembership(directory, first, FIRST, 7443, true)) {
             membership.start();
             assertThat(membership.otherServers()).containsExactly("https://127.0.0.1:7443");
         }

@@ -113,7 +113,7 @@ public final class NodeRevocations implements ServerComponent {
             ObjectNode response = action.run(exchange.query());
             catchUp();
             store.flush();
-            membership.otherServers().forEach(response.putArray(OTHER_SERVERS)::add);
+            membership.otherFullServers().forEach(response.putArray(OTHER_SERVERS)::add);
             filter.unboundAgents().forEach(response.putObject(UNBOUND_AGENTS)::put);
             exchange.respond(200, "application/json", response.toString().getBytes(StandardCharsets.UTF_8));
         });

@@ -1,7 +1,10 @@
 package io.kvorum.membership.node;
 
+import io.kvorum.model.IpNetwork;
 import java.net.InetAddress;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -9,8 +12,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The cluster-wide settings that a node fetches from a server.
  *
- * @param clusterCidr such as {@code 10.42.0.0/16}
- * @param flannelBackend {@code vxlan}, {@code host-gw} or {@code none}
+ * @param clusterCidrs one for each IP family, such as {@code 10.42.0.0/16}
+ * @param flannelBackend the value of {@code --flannel-backend}
  * @param enforcesPolicies true if nodes enforce NetworkPolicies
  * @param leadsServices true if nodes run the service proxy
  * @param hasCloudController true if the servers run the built-in cloud controller
@@ -19,9 +22,9 @@ import tools.jackson.databind.json.JsonMapper;
  * @param sharesImages true if nodes serve their images to each other
  */
 public record ClusterSettings(
-        String clusterCidr,
-        String serviceCidr,
-        String clusterDns,
+        List<String> clusterCidrs,
+        List<String> serviceCidrs,
+        List<String> clusterDns,
         String clusterDomain,
         String flannelBackend,
         boolean enforcesPolicies,
@@ -30,7 +33,9 @@ public record ClusterSettings(
         boolean isEdgeFailOver,
         boolean isTunnelled,
         boolean sharesImages,
-        boolean hasBuiltInDns) {
+        boolean hasBuiltInDns,
+        boolean masqueradesIpv6,
+        boolean usesExternalAddresses) {
     /**
      * @param document with K3s's field names
      * @throws IllegalArgumentException if it is invalid
@@ -39,9 +44,11 @@ public record ClusterSettings(
         try {
             JsonNode tree = JsonMapper.shared().readTree(document);
             return new ClusterSettings(
-                    range(tree, "ClusterIPRange"),
-                    range(tree, "ServiceIPRange"),
-                    text(tree, "ClusterDNS"),
+                    all(tree, "ClusterIPRange").map(ClusterSettings::range).toList(),
+                    all(tree, "ServiceIPRange").map(ClusterSettings::range).toList(),
+                    tree.has("ClusterDNSs")
+                            ? all(tree, "ClusterDNS").map(JsonNode::asString).toList()
+                            : List.of(text(tree, "ClusterDNS")),
                     text(tree, "ClusterDomain"),
                     tree.path("FlannelBackend").asString("vxlan"),
                     !tree.path("DisableNPC").asBoolean(false),
@@ -50,10 +57,19 @@ public record ClusterSettings(
                     isOn(tree, "edge-failover"),
                     !tree.path("EgressSelectorMode").asString("disabled").equals("disabled"),
                     isOn(tree, "embedded-registry"),
-                    !tree.path("KvorumDisableDNS").asBoolean(false));
+                    !tree.path("KvorumDisableDNS").asBoolean(false),
+                    isOn(tree, "flannel-ipv6-masq"),
+                    tree.path("FlannelExternalIP").asBoolean(false));
         } catch (JacksonException malformed) {
             throw new IllegalArgumentException("the cluster's settings are not JSON", malformed);
         }
+    }
+
+    /** Returns the list with a value for each IP family, or else the single value. */
+    private static Stream<JsonNode> all(JsonNode tree, String name) {
+        return tree.path(name + "s").isEmpty()
+                ? Stream.of(tree.path(name))
+                : tree.path(name + "s").valueStream();
     }
 
     private static boolean isOn(JsonNode tree, String flag) {
@@ -69,14 +85,13 @@ public record ClusterSettings(
     }
 
     /** Parses Go's JSON for a network: {@code {"IP":"10.42.0.0","Mask":"//8AAA=="}}. */
-    private static String range(JsonNode tree, String name) {
-        JsonNode range = tree.path(name);
+    private static String range(JsonNode range) {
         String address = text(range, "IP");
         byte[] mask = Base64.getDecoder().decode(text(range, "Mask"));
         int prefix = 0;
         for (byte part : mask) {
             prefix += Integer.bitCount(part & 0xff);
         }
-        return InetAddress.ofLiteral(address).getHostAddress() + "/" + prefix;
+        return IpNetwork.of(InetAddress.ofLiteral(address)).addressText() + "/" + prefix;
     }
 }

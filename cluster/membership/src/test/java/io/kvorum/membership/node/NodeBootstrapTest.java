@@ -55,9 +55,9 @@ class NodeBootstrapTest {
         assertThat(names(credentials.kubeletServing().identity())).contains("10.0.0.7");
         assertThat(enrolment(server.token()).settings(credentials))
                 .isEqualTo(new ClusterSettings(
-                        "10.42.0.0/16",
-                        "10.43.0.0/16",
-                        "10.43.0.10",
+                        List.of("10.42.0.0/16"),
+                        List.of("10.43.0.0/16"),
+                        List.of("10.43.0.10"),
                         "cluster.local",
                         "host-gw",
                         false,
@@ -66,7 +66,9 @@ class NodeBootstrapTest {
                         false,
                         true,
                         true,
-                        true));
+                        true,
+                        false,
+                        false));
     }
 
     @Test
@@ -95,7 +97,7 @@ class NodeBootstrapTest {
 
         assertThat(after.kubelet().identity().certificate())
                 .isEqualTo(before.kubelet().identity().certificate());
-        assertThat(restarted.settings(after).clusterCidr()).isEqualTo("10.42.0.0/16");
+        assertThat(restarted.settings(after).clusterCidrs()).containsExactly("10.42.0.0/16");
     }
 
     @Test

@@ -134,7 +134,9 @@ public final class ControllerManager implements AutoCloseable {
         NodeIpam ipam = disabled.contains(OptionalController.NODE_IPAM)
                 ? null
                 : new NodeIpam(
-                        context, new PodCidrs(config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6()));
+                        context,
+                        new PodCidrs(config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6())
+                                .without(config.serviceCidrs()));
         controllers.add(new NodeLifecycleController(
                 context.as("node-controller"),
                 ipam,

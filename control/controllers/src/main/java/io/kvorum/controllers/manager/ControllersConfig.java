@@ -12,6 +12,7 @@ public record ControllersConfig(
         String clusterAuthorityPem,
         CertificateSigners signers,
         List<String> clusterCidrs,
+        List<String> serviceCidrs,
         int nodeMaskIpv4,
         int nodeMaskIpv6,
         Duration nodeMonitorGrace,
@@ -34,6 +35,7 @@ public record ControllersConfig(
 
     public ControllersConfig {
         clusterCidrs = List.copyOf(clusterCidrs);
+        serviceCidrs = List.copyOf(serviceCidrs);
     }
 
     /** Upstream's defaults: /24 (/64) per node, a node grace period of 40 s, and the host's time zone. */
@@ -42,15 +44,30 @@ public record ControllersConfig(
         Duration grace = Duration.ofSeconds(40);
         ZoneId zone = ZoneId.systemDefault();
         return new ControllersConfig(
-                clusterAuthorityPem, signers, clusterCidrs, 24, 64, grace, Tuning.DEFAULT, zone, false);
+                clusterAuthorityPem, signers, clusterCidrs, List.of(), 24, 64, grace, Tuning.DEFAULT, zone, false);
     }
 
-    public ControllersConfig withNodeMaskIpv4(int mask) {
+    public ControllersConfig withNodeMasks(int ipv4, int ipv6) {
         return new ControllersConfig(
                 clusterAuthorityPem,
                 signers,
                 clusterCidrs,
-                mask,
+                serviceCidrs,
+                ipv4,
+                ipv6,
+                nodeMonitorGrace,
+                tuning,
+                zone,
+                allowsLoopbackEndpoints);
+    }
+
+    public ControllersConfig withServiceCidrs(List<String> cidrs) {
+        return new ControllersConfig(
+                clusterAuthorityPem,
+                signers,
+                clusterCidrs,
+                cidrs,
+                nodeMaskIpv4,
                 nodeMaskIpv6,
                 nodeMonitorGrace,
                 tuning,
@@ -63,6 +80,7 @@ public record ControllersConfig(
                 clusterAuthorityPem,
                 signers,
                 clusterCidrs,
+                serviceCidrs,
                 nodeMaskIpv4,
                 nodeMaskIpv6,
                 nodeMonitorGrace,
@@ -76,6 +94,7 @@ public record ControllersConfig(
                 clusterAuthorityPem,
                 signers,
                 clusterCidrs,
+                serviceCidrs,
                 nodeMaskIpv4,
                 nodeMaskIpv6,
                 grace,
@@ -89,6 +108,7 @@ public record ControllersConfig(
                 clusterAuthorityPem,
                 signers,
                 clusterCidrs,
+                serviceCidrs,
                 nodeMaskIpv4,
                 nodeMaskIpv6,
                 nodeMonitorGrace,
@@ -103,6 +123,7 @@ public record ControllersConfig(
                 clusterAuthorityPem,
                 signers,
                 clusterCidrs,
+                serviceCidrs,
                 nodeMaskIpv4,
                 nodeMaskIpv6,
                 nodeMonitorGrace,

@@ -3,7 +3,9 @@ package io.kvorum.controllers.nodelifecycle;
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.model.IpFamily;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,9 @@ public final class NodeIpam {
         boolean hasCidr = node.getSpec() != null && node.getSpec().getPodCIDR() != null;
         if (hasCidr || node.getMetadata().getDeletionTimestamp() != null) {
             reportedNanos.remove(name);
-            return List.of();
+            boolean isDualStack =
+                    IpFamily.allOf(NodeClaims.addresses(node, "InternalIP")).size() == 2;
+            return hasCidr && isDualStack ? cidrs.addFamily(name, node.getSpec().getPodCIDRs()) : List.of();
         }
         List<String> allocated = cidrs.allocate(name);
         if (allocated.isEmpty()) {

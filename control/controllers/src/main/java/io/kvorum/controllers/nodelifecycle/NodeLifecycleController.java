@@ -15,6 +15,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.InformerScope;
 import io.kvorum.client.objects.HostOutage;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.client.reconcile.Result;
@@ -73,7 +74,10 @@ public final class NodeLifecycleController extends KeyedController {
 
         nodes.onChange((before, after) -> {
             count(newest(before, after).getMetadata().getName(), after);
-            if (before == null || after == null || isNews(before, after)) {
+            if (before == null
+                    || after == null
+                    || isNews(before, after)
+                    || !NodeClaims.addresses(before).equals(NodeClaims.addresses(after))) {
                 enqueue(ObjectKey.of(newest(before, after)));
             }
         });
@@ -247,6 +251,9 @@ public final class NodeLifecycleController extends KeyedController {
         ObjectNode patch = Json.object();
         ObjectNode spec = patch.putObject("spec");
         if (!cidrs.isEmpty()) {
+            if (!NodeClaims.podCidrs(node).isEmpty()) {
+                patch.withObject("/metadata/annotations").put("kvorum.io/added-pod-cidr", cidrs.getLast());
+            }
             spec.put("podCIDR", cidrs.getFirst());
             cidrs.forEach(spec.putArray("podCIDRs")::add);
         }

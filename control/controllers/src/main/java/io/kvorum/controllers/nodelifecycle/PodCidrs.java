@@ -1,7 +1,9 @@
 package io.kvorum.controllers.nodelifecycle;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.objects.PodCidrOwners;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +25,9 @@ public final class PodCidrs {
                 .toList();
     }
 
-    /** Records the CIDRs that a node has. An empty list keeps an allocation. */
+    /** Records the CIDRs that a node has. An allocation that they are a part of is kept. */
     public synchronized void occupy(String node, List<String> cidrs) {
-        if (!cidrs.isEmpty() && !cidrs.equals(byNode.get(node))) {
+        if (!byNode.getOrDefault(node, List.of()).containsAll(cidrs)) {
             release(node);
             byNode.put(node, List.copyOf(cidrs));
             forEach(cidrs, SubnetPool::occupy);
@@ -54,9 +56,30 @@ public final class PodCidrs {
         List<PodCidrOwners> owners =
                 ranges.stream().map(range -> new PodCidrOwners(nodes, range)).toList();
         nodes.stream()
-                .filter(other -> owners.stream().allMatch(each -> each.rejects(other)))
+                .filter(other -> owners.getFirst().rejects(other)
+                        && owners.stream()
+                                .allMatch(each -> each.rejects(other)
+                                        || NodeClaims.podCidrs(other).size() == 1))
                 .forEach(other -> release(other.getMetadata().getName()));
         return allocate(node);
+    }
+
+    /** Returns a single-stack node's CIDR and a new one of the cluster's second family; empty if the node needs none or none is free. */
+    synchronized List<String> addFamily(String node, List<String> present) {
+        if (pools.size() < 2 || present.size() != 1 || ranges.getLast().family().includes(present.getFirst())) {
+            return List.of();
+        }
+        if (byNode.getOrDefault(node, present).size() == 1) {
+            pools.getLast().firstFree().ifPresent(free -> occupy(node, List.of(present.getFirst(), free.toString())));
+        }
+        List<String> all = byNode.getOrDefault(node, present);
+        return all.size() == 2 ? all : List.of();
+    }
+
+    /** Keeps nodes out of the IPv6 Service range, which many configurations have inside the cluster CIDR. */
+    public synchronized PodCidrs without(List<String> serviceCidrs) {
+        forEach(IpFamily.IPV6.filter(serviceCidrs), SubnetPool::occupy);
+        return this;
     }
 
     public synchronized void release(String node) {

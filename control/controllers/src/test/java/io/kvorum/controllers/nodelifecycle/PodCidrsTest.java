@@ -54,6 +54,18 @@ class PodCidrsTest {
         assertThat(cidrs.allocate("second")).containsExactly("10.42.0.0/24", "fd00::/64");
     }
 
+    @Test
+    void anExistingNodeGetsOneCidrOfAnAddedFamilyOutsideTheServiceRange() {
+        PodCidrs cidrs = new PodCidrs(List.of("10.42.0.0/16", "fd00::/56"), 24, 64).without(List.of("fd00::/112"));
+        List<String> present = List.of("10.42.7.0/24");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            cidrs.occupy("old", present);
+            assertThat(cidrs.addFamily("old", present)).containsExactly("10.42.7.0/24", "fd00:0:0:1::/64");
+        }
+        assertThat(cidrs.allocate("new")).containsExactly("10.42.0.0/24", "fd00:0:0:2::/64");
+    }
+
     private static Node node(String name, String podCidr) {
         return new NodeBuilder()
                 .withNewMetadata()

@@ -2,8 +2,9 @@ package io.kvorum.kubelet.config;
 
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.kubelet.image.ImageGcPolicy;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.dns.DnsConfig;
-import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.proxy.ControlPlaneAccess;
 import io.kvorum.network.proxy.ProxyOptions;
 import java.net.InetSocketAddress;
@@ -33,6 +34,15 @@ public record KubeletConfig(
         Listener listener,
         Monitoring monitoring) {
 
+    /** Returns the IP families of this node's pods: the cluster's primary one, and the other one if the node has such an address. */
+    public List<IpFamily> families() {
+        List<IpFamily> all = IpFamily.allOf(network.clusterCidrs());
+        return all.stream()
+                .filter(family -> family == all.getFirst()
+                        || family.first(identity.addresses()).isPresent())
+                .toList();
+    }
+
     public PodDns podDns() {
         return podDns(network.hasBuiltInDns());
     }
@@ -41,8 +51,8 @@ public record KubeletConfig(
     public PodDns podDns(boolean hasBuiltInDns) {
         List<String> servers = limits.get(KubeletOptions.CLUSTER_DNS);
         String domain = limits.get(KubeletOptions.CLUSTER_DOMAIN);
-        if (servers.isEmpty() && !network.clusterDnsAddress().isEmpty()) {
-            servers = List.of(network.withBuiltInDns(hasBuiltInDns).podDnsAddress());
+        if (servers.isEmpty()) {
+            servers = network.withBuiltInDns(hasBuiltInDns).podDnsAddresses();
         }
         return new PodDns(
                 servers,
@@ -74,6 +84,7 @@ public record KubeletConfig(
     /**
      * Identity of this node.
      *
+     * @param addresses at most one for each IP family, the primary one first
      * @param externalAddresses the addresses at which clients outside the cluster reach it
      * @param providerId the cloud provider's ID of the host; empty if another component sets it
      * @param awaitsCloud true if an external cloud controller manager must initialize the node before it runs pods
@@ -82,7 +93,7 @@ public record KubeletConfig(
      */
     public record Identity(
             String name,
-            String address,
+            List<String> addresses,
             List<String> externalAddresses,
             String productVersion,
             String providerId,
@@ -99,6 +110,11 @@ public record KubeletConfig(
             taints = List.copyOf(taints);
             roles = List.copyOf(roles);
             dnsNames = List.copyOf(dnsNames);
+            addresses = List.copyOf(addresses);
+        }
+
+        public String address() {
+            return addresses.getFirst();
         }
     }
 
@@ -115,13 +131,13 @@ public record KubeletConfig(
      * @param leadsServices true if this node runs the service proxy
      */
     public record Network(
-            String clusterDnsAddress,
+            List<String> clusterDnsAddresses,
             String clusterDomain,
-            String clusterCidr,
-            String serviceCidr,
+            List<String> clusterCidrs,
+            List<String> serviceCidrs,
             String resolvConf,
             String dnsResolvConf,
-            Optional<OverlayConfig.Backend> overlay,
+            Optional<FlannelSettings> overlay,
             boolean enforcesPolicies,
             boolean leadsServices,
             ControlPlaneAccess controlPlane,
@@ -131,16 +147,18 @@ public record KubeletConfig(
          * Returns the name server address for pods. Without the built-in service proxy, it is the node's local DNS address, because a
          * replacement proxy finds no pods behind the DNS Service.
          */
-        public String podDnsAddress() {
-            return leadsServices || !hasBuiltInDns ? clusterDnsAddress : DnsConfig.LOCAL_ADDRESS;
+        public List<String> podDnsAddresses() {
+            return leadsServices || !hasBuiltInDns
+                    ? clusterDnsAddresses
+                    : List.of(DnsConfig.localAddress(IpFamily.of(clusterCidrs.getFirst())));
         }
 
         public Network with(boolean policies, boolean services, ControlPlaneAccess access) {
             return new Network(
-                    clusterDnsAddress,
+                    clusterDnsAddresses,
                     clusterDomain,
-                    clusterCidr,
-                    serviceCidr,
+                    clusterCidrs,
+                    serviceCidrs,
                     resolvConf,
                     dnsResolvConf,
                     overlay,
@@ -153,10 +171,10 @@ public record KubeletConfig(
 
         public Network withBuiltInDns(boolean isBuiltIn) {
             return new Network(
-                    clusterDnsAddress,
+                    clusterDnsAddresses,
                     clusterDomain,
-                    clusterCidr,
-                    serviceCidr,
+                    clusterCidrs,
+                    serviceCidrs,
                     resolvConf,
                     dnsResolvConf,
                     overlay,
@@ -169,10 +187,10 @@ public record KubeletConfig(
 
         public Network withProxy(ProxyOptions options) {
             return new Network(
-                    clusterDnsAddress,
+                    clusterDnsAddresses,
                     clusterDomain,
-                    clusterCidr,
-                    serviceCidr,
+                    clusterCidrs,
+                    serviceCidrs,
                     resolvConf,
                     dnsResolvConf,
                     overlay,

@@ -45,6 +45,10 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return agent.resolve("etc/containerd/certs.d");
     }
 
+    public Path wireGuardKey() {
+        return agent.resolve("wireguard.key");
+    }
+
     public Path cniConfig() {
         return agent.resolve("etc/cni/net.d");
     }

@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** The downward API: a pod's own fields and resources as text. Pure. */
 public record PodFields(
         Pod pod,
-        String nodeAddress,
+        List<String> nodeAddresses,
         List<String> podAddresses,
         long nodeCpuMilli,
         long nodeMemoryBytes,
         long nodeStorageBytes) {
     public PodFields {
         podAddresses = List.copyOf(podAddresses);
+        nodeAddresses = List.copyOf(nodeAddresses);
     }
 
     /** Returns empty if the downward API does not support the path. */
@@ -40,7 +41,8 @@ public record PodFields(
             case "spec.serviceAccountName" ->
                 Optional.of(Optional.ofNullable(pod.getSpec().getServiceAccountName())
                         .orElse(""));
-            case "status.hostIP", "status.hostIPs" -> Optional.of(nodeAddress);
+            case "status.hostIP" -> Optional.of(nodeAddresses.getFirst());
+            case "status.hostIPs" -> Optional.of(String.join(",", nodeAddresses));
             case "status.podIP" -> Optional.of(podAddresses.isEmpty() ? "" : podAddresses.getFirst());
             case "status.podIPs" -> Optional.of(String.join(",", podAddresses));
             default ->

@@ -53,7 +53,7 @@ final class ServiceVariables {
     }
 
     private static String url(ServicePort port, String address) {
-        return protocol(port).toLowerCase(Locale.ROOT) + "://" + address + ":" + port.getPort();
+        return protocol(port).toLowerCase(Locale.ROOT) + "://" + UrlHost.of(address) + ":" + port.getPort();
     }
 
     private static String protocol(ServicePort port) {

@@ -1,6 +1,12 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.IpNetwork;
+import io.kvorum.model.UrlHost;
 import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +18,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Lists the ports on which the host's processes accept external connections. Stateless. */
 public final class ListeningPorts {
@@ -20,7 +25,7 @@ public final class ListeningPorts {
     private static final int FIRST_OF_OTHERS = 30_000;
 
     private static final int MOST = 200;
-    private static final int IPV4_DIGITS = 8;
+    private static final int WORD_DIGITS = 8;
     /** The address and port in hexadecimal, then the state: 0A is listening, and 07 is an unconnected UDP socket. */
     private static final Pattern SOCKET =
             Pattern.compile("\\s*\\d+: ([0-9A-F]{8,32}):([0-9A-F]{4}) [0-9A-F]{8,32}:0000 (0A|07) .*");
@@ -37,10 +42,7 @@ public final class ListeningPorts {
      * @param addresses the addresses at which other hosts reach the node
      */
     public static String text(Path procNet, List<String> addresses) {
-        Set<String> own = addresses.stream()
-                .filter(address -> address.matches("\\d{1,3}(\\.\\d{1,3}){3}"))
-                .map(ListeningPorts::inTable)
-                .collect(Collectors.toSet());
+        Set<String> own = Set.copyOf(addresses);
         NavigableSet<Integer> tcp = new TreeSet<>();
         NavigableSet<Integer> udp = new TreeSet<>();
         for (String table : List.of("tcp", "tcp6")) {
@@ -56,19 +58,20 @@ public final class ListeningPorts {
     }
 
     /**
-     * Returns the IPv4 sockets that are bound to a specific address other than the given addresses, such as {@code TCP/127.0.0.1:53}.
+     * Returns the sockets that are bound to another specific address in the families of the given addresses, such as {@code TCP/127.0.0.1:53}.
      * ServiceLB does not intercept traffic to these sockets.
      */
     public static String onOtherAddresses(Path procNet, List<String> addresses) {
         SortedSet<String> found = new TreeSet<>();
         for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {
             for (Socket socket : sockets(procNet.resolve(table))) {
-                if (socket.address().length() == IPV4_DIGITS
-                        && !socket.address().matches("0+")) {
-                    String address = dotted(socket.address());
-                    if (!addresses.contains(address)) {
-                        found.add(
-                                "%s/%s:%d".formatted(table.startsWith("tcp") ? "TCP" : "UDP", address, socket.port()));
+                if (!socket.address().matches("0+")) {
+                    String address = decode(socket.address());
+                    if (!addresses.contains(address)
+                            && IpFamily.of(address).first(addresses).isPresent()) {
+                        found.add("%s/%s:%d"
+                                .formatted(
+                                        table.startsWith("tcp") ? "TCP" : "UDP", UrlHost.of(address), socket.port()));
                     }
                 }
             }
@@ -76,21 +79,18 @@ public final class ListeningPorts {
         return found.stream().limit(MOST).collect(Collectors.joining(","));
     }
 
-    private static String dotted(String inTable) {
-        return IntStream.of(6, 4, 2, 0)
-                .mapToObj(at -> Integer.toString(Integer.parseInt(inTable, at, at + 2, 16)))
-                .collect(Collectors.joining("."));
+    /** Converts the kernel's little-endian words: {@code 0B02000A} becomes {@code 10.0.2.11}. */
+    private static String decode(String inTable) {
+        ByteBuffer bytes = ByteBuffer.allocate(inTable.length() / 2).order(ByteOrder.LITTLE_ENDIAN);
+        for (int at = 0; at < inTable.length(); at += WORD_DIGITS) {
+            bytes.putInt(Integer.parseUnsignedInt(inTable, at, at + WORD_DIGITS, 16));
+        }
+        int bits = bytes.capacity() * Byte.SIZE;
+        return new IpNetwork(new BigInteger(1, bytes.array()), bits, bits).addressText();
     }
 
     private static boolean isReached(String address, Set<String> own) {
-        return address.matches("0+") || own.contains(address);
-    }
-
-    /** Converts an address to the format of the kernel's socket table: {@code 10.0.2.11} becomes {@code 0B02000A}. */
-    private static String inTable(String address) {
-        return List.of(address.split("\\.", -1)).reversed().stream()
-                .map(part -> "%02X".formatted(Integer.parseInt(part)))
-                .collect(Collectors.joining());
+        return address.matches("0+") || own.contains(decode(address));
     }
 
     private static void read(Path table, Set<String> own, NavigableSet<Integer> ports) {

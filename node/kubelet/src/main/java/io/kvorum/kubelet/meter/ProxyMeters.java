@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.meter;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.metrics.Buckets;
 import io.kvorum.network.proxy.SyncListener;
 import java.time.Duration;
@@ -12,8 +13,6 @@ import java.util.stream.Stream;
 
 /** The measurements of the service proxy's syncs, with upstream's labels and buckets. Thread-safe. */
 public final class ProxyMeters implements SyncListener {
-    /** The service proxy supports no other IP family. */
-    public static final String IP_FAMILY = "IPv4";
 
     private static final Buckets PROGRAMMING_BOUNDS =
             Buckets.of(Stream.of(linear(0, 0.25, 3), linear(1, 1, 59), linear(60, 5, 12), linear(120, 30, 7))
@@ -21,15 +20,18 @@ public final class ProxyMeters implements SyncListener {
                     .toArray());
 
     private final InstantSource clock;
+    private final String family;
     private final Histograms syncs = new Histograms(Buckets.exponential(0.001, 2, 15), "ip_family");
     private final Histograms programming = new Histograms(PROGRAMMING_BOUNDS, "ip_family");
     private final AtomicLong failures = new AtomicLong();
     private volatile Instant lastSync = Instant.EPOCH;
 
-    public ProxyMeters(InstantSource clock) {
+    /** @param primary labels all measurements, because one sync covers both families */
+    public ProxyMeters(IpFamily primary, InstantSource clock) {
+        this.family = primary.toString();
         this.clock = clock;
-        syncs.declare(IP_FAMILY);
-        programming.declare(IP_FAMILY);
+        syncs.declare(family);
+        programming.declare(family);
     }
 
     private static DoubleStream linear(double first, double width, int count) {
@@ -40,16 +42,20 @@ public final class ProxyMeters implements SyncListener {
     public void synced(Duration duration, List<Instant> triggerTimes) {
         Instant now = clock.instant();
         lastSync = now;
-        syncs.observe(duration, IP_FAMILY);
+        syncs.observe(duration, family);
         // Anyone who may write an EndpointSlice can set a trigger time, also one in the distant future.
-        triggerTimes.forEach(time ->
-                programming.observe(time.isAfter(now) ? Duration.ZERO : Duration.between(time, now), IP_FAMILY));
+        triggerTimes.forEach(
+                time -> programming.observe(time.isAfter(now) ? Duration.ZERO : Duration.between(time, now), family));
     }
 
     @Override
     public void failed(Duration duration) {
-        syncs.observe(duration, IP_FAMILY);
+        syncs.observe(duration, family);
         failures.incrementAndGet();
+    }
+
+    public String family() {
+        return family;
     }
 
     public Histograms syncs() {

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.mirror;
 
+import io.kvorum.model.UrlHost;
 import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,7 +66,7 @@ final class PeerMirrors implements AutoCloseable {
 
     private Optional<URI> holder(String target) throws InterruptedIOException {
         List<Callable<URI>> questions = addresses.get().stream()
-                .map(address -> URI.create("https://%s:%d%s".formatted(address, port, target)))
+                .map(address -> URI.create("https://%s:%d%s".formatted(UrlHost.of(address), port, target)))
                 .<Callable<URI>>map(url -> () -> {
                     HttpRequest question =
                             request(url, "HEAD").timeout(LONGEST_SEARCH).build();

@@ -92,13 +92,13 @@ final class NodeObjectBuilder {
         SortedMap<String, String> annotations = new TreeMap<>(config.identity().annotations());
         annotations.put("k3s.io/hostname", hostName);
         annotations.put("alpha.kubernetes.io/provided-node-ip", providedAddress());
-        annotations.put("k3s.io/internal-ip", config.identity().address());
+        annotations.put("k3s.io/internal-ip", String.join(",", config.identity().addresses()));
         if (!config.identity().externalAddresses().isEmpty()) {
             annotations.put(
                     "k3s.io/external-ip", String.join(",", config.identity().externalAddresses()));
         }
         List<String> reachable = Stream.concat(
-                        Stream.of(config.identity().address()), config.identity().externalAddresses().stream())
+                        config.identity().addresses().stream(), config.identity().externalAddresses().stream())
                 .toList();
         annotations.put("kvorum.io/listening-ports", ListeningPorts.text(Path.of("/proc/net"), reachable));
         annotations.put("kvorum.io/bound-ports", ListeningPorts.onOtherAddresses(Path.of("/proc/net"), reachable));
@@ -111,7 +111,7 @@ final class NodeObjectBuilder {
                 .filter(address -> config.identity().awaitsCloud()
                         && !InetAddress.ofLiteral(address).isAnyLocalAddress())
                 .findFirst()
-                .orElse(config.identity().address());
+                .orElse(String.join(",", config.identity().addresses()));
     }
 
     NodeStatus status(NodeHealth health, String runtimeVersion, NodeStatus before, Instant now) {
@@ -173,7 +173,7 @@ final class NodeObjectBuilder {
 
     private List<NodeAddress> addresses() {
         List<NodeAddress> addresses = new ArrayList<>();
-        addresses.add(new NodeAddress(config.identity().address(), "InternalIP"));
+        config.identity().addresses().forEach(each -> addresses.add(new NodeAddress(each, "InternalIP")));
         config.identity().externalAddresses().forEach(each -> addresses.add(new NodeAddress(each, "ExternalIP")));
         addresses.addAll(config.identity().dnsNames());
         addresses.add(new NodeAddress(config.identity().name(), "Hostname"));

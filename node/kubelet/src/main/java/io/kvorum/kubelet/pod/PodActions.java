@@ -63,7 +63,7 @@ final class PodActions {
     PodFields fields(Pod pod, List<String> addresses) {
         return new PodFields(
                 pod,
-                environment.config().identity().address(),
+                environment.config().identity().addresses(),
                 addresses,
                 environment.allocatableCpuMilli(),
                 environment.allocatableMemoryBytes(),
@@ -239,7 +239,7 @@ final class PodActions {
 
     List<String> addressesOf(Pod pod, ObservedSandbox sandbox) {
         return Boolean.TRUE.equals(pod.getSpec().getHostNetwork())
-                ? List.of(environment.config().identity().address())
+                ? environment.config().identity().addresses()
                 : sandbox.addresses();
     }
 

@@ -336,7 +336,7 @@ final class PodWorker {
             return settled.get();
         }
         var host = new PodStatusGenerator.Host(
-                context.config().identity().address(), () -> actions.canMountReadOnlyBelow(situation.pod()));
+                context.config().identity().addresses(), () -> actions.canMountReadOnlyBelow(situation.pod()));
         PodStatus status = new PodStatusGenerator(situation, host, tracker.ending()).compute();
         if (PodPhase.isOver(status) && !situation.observed().hasRunningContainers()) {
             state = state.terminated(status);

@@ -81,7 +81,8 @@ public final class PodWorkers implements AutoCloseable {
     /** @param isListStale true while the pods come from a server without a quorum */
     public PodWorkers(PodWorkerContext context, PodStatusSink sink, LocalPods localPods, BooleanSupplier isListStale) {
         this.context = context;
-        this.observer = new RuntimeObserver(context.cri());
+        this.observer =
+                new RuntimeObserver(context.cri(), context.config().families().getFirst());
         this.publisher = new StatusPublisher(sink, localPods);
         this.allocations = new NodeAllocations(context.allocatableCpuMilli(), context.allocatableMemoryBytes());
         this.orphanedPods = new OrphanedPods(context.claimedDevices(), context.volumes(), context.cgroups());

@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.NFSVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.linux.Mounts;
+import io.kvorum.model.IpNetwork;
+import io.kvorum.model.UrlHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,14 @@ final class NfsMounts {
             if (Boolean.TRUE.equals(source.getReadOnly())) {
                 all.add("ro");
             }
-            mounts.mountShare("nfs", source.getServer() + ":" + source.getPath(), place, all);
+            mounts.mountShare(
+                    "nfs",
+                    (IpNetwork.address(source.getServer()).isPresent()
+                                    ? UrlHost.of(source.getServer())
+                                    : source.getServer())
+                            + ":" + source.getPath(),
+                    place,
+                    all);
         }
         return place;
     }

@@ -43,7 +43,7 @@ class ContainerEnvironmentTest {
         assertThat(new ContainerEnvironment(new FakeClusterObjects())
                         .of(
                                 container,
-                                new PodFields(pod, "192.0.2.1", List.of(), 1000, 1000, 0),
+                                new PodFields(pod, List.of("192.0.2.1"), List.of(), 1000, 1000, 0),
                                 selector -> Optional.of(selector.getPath())))
                 .containsEntry("A", "env")
                 .containsEntry("B", "of env");
@@ -67,7 +67,7 @@ class ContainerEnvironmentTest {
         assertThatThrownBy(() -> new ContainerEnvironment(new FakeClusterObjects())
                         .of(
                                 container,
-                                new PodFields(pod, "192.0.2.1", List.of(), 1000, 1000, 0),
+                                new PodFields(pod, List.of("192.0.2.1"), List.of(), 1000, 1000, 0),
                                 _ -> Optional.empty()))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("longer than " + limit);

@@ -16,6 +16,7 @@ import io.kvorum.kubelet.image.CredentialProviders;
 import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.network.proxy.ControlPlaneAccess;
 import io.kvorum.network.proxy.ProxyOptions;
@@ -37,7 +38,7 @@ public final class LabKubelet {
         return new KubeletConfig(
                 new KubeletConfig.Identity(
                         "h1",
-                        address,
+                        List.of(address),
                         List.of(),
                         "v1.36.0+k3s1",
                         "",
@@ -49,13 +50,13 @@ public final class LabKubelet {
                         List.of()),
                 NodePaths.under(Path.of("/var/lib/rancher/k3s")),
                 new KubeletConfig.Network(
-                        "10.43.0.10",
+                        List.of("10.43.0.10"),
                         "cluster.local",
-                        "10.42.0.0/16",
-                        "10.43.0.0/16",
+                        List.of("10.42.0.0/16"),
+                        List.of("10.43.0.0/16"),
                         "/etc/resolv.conf",
                         "/etc/resolv.conf",
-                        Optional.of(OverlayConfig.Backend.VXLAN),
+                        Optional.of(new FlannelSettings(OverlayConfig.Backend.VXLAN, false, false)),
                         true,
                         true,
                         ControlPlaneAccess.NONE,

@@ -38,6 +38,7 @@ import io.kvorum.kubelet.volume.FakeImageVolumes;
 import io.kvorum.kubelet.volume.FakeMounts;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.kubelet.volume.VolumeFixture;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
@@ -98,7 +99,7 @@ class PodWorkerTest {
                 new DeviceManager(directory.resolve("devices"), List::of),
                 new DraManager(paths, objects, new DraDrivers(), List.of()),
                 Optional.empty(),
-                new AddressRequests(directory.resolve("addresses"), new LocalPods()),
+                new AddressRequests(directory.resolve("addresses"), new LocalPods(List.of(IpFamily.IPV4))),
                 () -> true,
                 new CgroupFixture(directory.resolve("cgroup"), CgroupDriver.CGROUPFS).pods(IsolationSettings.DEFAULT),
                 new NoEvents(),
@@ -107,7 +108,9 @@ class PodWorkerTest {
                 new PodWorkerContext.Machine("h1", 2000, 1L << 32, 1L << 36, new SecurityModules(false, false)),
                 Optional::empty,
                 this::now);
-        workers = parts.started("workers", new PodWorkers(context, new Sink(), new LocalPods(), isListStale::get));
+        workers = parts.started(
+                "workers",
+                new PodWorkers(context, new Sink(), new LocalPods(List.of(IpFamily.IPV4)), isListStale::get));
         workers.markAllPodsKnown();
     }
 

@@ -72,7 +72,7 @@ public final class VolumeFixture {
     }
 
     static PodFields fields(Pod pod) {
-        return new PodFields(pod, "192.0.2.1", List.of(), 1000, NODE_BYTES, 0);
+        return new PodFields(pod, List.of("192.0.2.1"), List.of(), 1000, NODE_BYTES, 0);
     }
 
     /** Sets up a pod with only this volume. */

@@ -2,23 +2,27 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.ActualEndpoints;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.network.IpBatch;
+import io.kvorum.network.kernel.NetworkDevice;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
@@ -32,13 +36,12 @@ public final class ClusterDns implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDns.class);
     private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(5);
-    private static final Duration IP_DEADLINE = Duration.ofSeconds(10);
 
     private final DnsConfig config;
     private final Responder responder;
     private final CustomDnsWatch custom;
     private final BackgroundTask task;
-    private @Nullable DnsServer server;
+    private final Map<IpFamily, DnsServer> servers = new EnumMap<>(IpFamily.class);
 
     /** @param client may read the ConfigMap {@code coredns-custom}; cluster names resolve without it */
     public ClusterDns(
@@ -53,15 +56,19 @@ public final class ClusterDns implements AutoCloseable {
                 config.ownRanges().stream().map(IpNetwork::parse).toList();
         Predicate<InetAddress> own =
                 address -> ranges.stream().anyMatch(range -> range.contains(IpNetwork.of(address)));
-        InetAddress serviceAddress = InetAddress.ofLiteral(config.serviceAddress());
-        Predicate<InetAddress> ourselves = address ->
-                address.equals(serviceAddress) || address.equals(config.listen().getAddress());
+        InetAddress serviceAddress =
+                InetAddress.ofLiteral(config.serviceAddresses().getFirst());
+        Predicate<InetAddress> ourselves = Stream.concat(
+                        config.serviceAddresses().stream(),
+                        config.families().stream().map(DnsConfig::localAddress))
+                .map(InetAddress::ofLiteral)
+                .toList()::contains;
         this.custom = new CustomDnsWatch(
                 client,
                 files -> new CustomDnsReader(
                                 files,
                                 ourselves,
-                                servers -> new Forwarder(() -> servers, UPSTREAM_TIMEOUT, clock, random))
+                                upstreams -> new Forwarder(() -> upstreams, UPSTREAM_TIMEOUT, clock, random))
                         .read());
         this.responder = new Responder(
                 new ClusterZone(
@@ -74,7 +81,8 @@ public final class ClusterDns implements AutoCloseable {
                 custom,
                 random);
         this.task = BackgroundTask.named("dns-start")
-                .untilSuccess()
+                .after(NetworkDevice.CHECK_INTERVAL)
+                .every(NetworkDevice.CHECK_INTERVAL)
                 .backoff(Duration.ofSeconds(1), RETRY)
                 .expecting(IOException.class)
                 .build(this::listen);
@@ -102,44 +110,44 @@ public final class ClusterDns implements AutoCloseable {
         try {
             listen();
         } catch (IOException failure) {
-            task.start(); // The task retries and reports it.
+            task.wake(); // The task retries and reports it.
         }
+        task.start();
     }
 
     private synchronized void listen() throws IOException {
         if (task.isClosed()) {
             return;
         }
-        try {
-            giveAddress();
-            server = DnsServer.open(config.listen(), responder);
-            LOG.atInfo()
-                    .addKeyValue("address", config.listen())
-                    .addKeyValue("service", config.serviceAddress())
-                    .log("cluster DNS is listening");
-        } catch (IOException | CommandFailed failure) {
-            throw new IOException(
-                    "cluster DNS failed to listen on %s: %s; check which process uses the port"
-                            .formatted(config.listen(), failure.getMessage()),
-                    failure);
+        for (IpFamily family : config.families()) {
+            var address = new InetSocketAddress(DnsConfig.localAddress(family), DnsConfig.LOCAL_PORT);
+            try {
+                ensureAddress(family);
+                if (!servers.containsKey(family)) {
+                    servers.put(family, DnsServer.open(address, responder));
+                    LOG.atInfo()
+                            .addKeyValue("address", address)
+                            .addKeyValue("service", String.join(",", config.serviceAddresses()))
+                            .log("cluster DNS is listening");
+                }
+            } catch (IOException | EnvironmentFailed failure) {
+                throw new IOException(
+                        "cluster DNS failed to listen on %s: %s; check which process uses the port"
+                                .formatted(address, failure.getMessage()),
+                        failure);
+            }
         }
     }
 
     /** Adds the listen address to the loopback device, because no other device is guaranteed to exist before the first pod starts. */
-    private void giveAddress() {
-        InetAddress address = config.listen().getAddress();
-        if (!address.isLoopbackAddress()) {
-            Command.of(
-                            IP_DEADLINE,
-                            "ip",
-                            "address",
-                            "replace",
-                            address.getHostAddress() + "/32",
-                            "dev",
-                            "lo",
-                            "scope",
-                            "host")
-                    .runOrThrow();
+    private void ensureAddress(IpFamily family) {
+        String address = DnsConfig.localAddress(family) + "/" + family.bits();
+        if (!NetworkDevice.find("lo").orElseThrow().addresses(family).contains(address)) {
+            // The options keep the kernel from selecting the address as a source.
+            IpBatch.run(List.of(IpBatch.addAddress(address, "lo") + family.select(" scope host", " preferred_lft 0")));
+            if (servers.containsKey(family)) {
+                LOG.atWarn().addKeyValue("address", address).log("restored a part of the pod network that was removed");
+            }
         }
     }
 
@@ -148,9 +156,7 @@ public final class ClusterDns implements AutoCloseable {
         task.cancel();
         custom.close();
         synchronized (this) {
-            if (server != null) {
-                server.close();
-            }
+            servers.values().forEach(DnsServer::close);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.network.dns.ZoneAnswer.Alias;
 import io.kvorum.network.dns.ZoneAnswer.Found;
 import io.kvorum.network.dns.ZoneAnswer.NoData;
@@ -256,7 +257,7 @@ final class ClusterZone {
         } catch (UnknownHostException incomplete) {
             return new NotOurs();
         }
-        List<Name> names = namesOf(address.getHostAddress());
+        List<Name> names = namesOf(IpNetwork.of(address).addressText());
         if (names.isEmpty()) {
             return ownAddress.test(address) ? new NoName() : new NotOurs();
         }

@@ -31,15 +31,15 @@ public final class DnsScope {
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
     private final boolean isEnabled;
-    private final String clusterDnsAddress;
+    private final List<String> clusterDnsAddresses;
     private volatile Optional<String> fallbackServiceUid = Optional.empty();
 
     /** @param isEnabled false with {@code --disable=coredns} */
-    public DnsScope(Informers informers, boolean isEnabled, String clusterDnsAddress) {
+    public DnsScope(Informers informers, boolean isEnabled, List<String> clusterDnsAddresses) {
         this.services = informers.of(Service.class);
         this.slices = informers.of(EndpointSlice.class);
         this.isEnabled = isEnabled;
-        this.clusterDnsAddress = clusterDnsAddress;
+        this.clusterDnsAddresses = List.copyOf(clusterDnsAddresses);
     }
 
     /** Looks for the Service of an earlier release. Lists it, because informers omit managed fields and the proxy may not get it. */
@@ -82,7 +82,7 @@ public final class DnsScope {
         Optional<String> upstream =
                 services.find(CACHE_UPSTREAM).map(service -> service.getSpec().getClusterIP());
         return isBuiltIn()
-                ? Stream.concat(Stream.of(clusterDnsAddress), upstream.stream()).toList()
+                ? Stream.concat(clusterDnsAddresses.stream(), upstream.stream()).toList()
                 : List.of();
     }
 

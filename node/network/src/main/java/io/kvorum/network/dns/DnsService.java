@@ -6,8 +6,11 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.objects.BuiltInDns;
+import io.kvorum.client.objects.ServiceAddresses;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Creates the Service {@code kube-dns}, which reserves the cluster DNS address and which tools look for. One instance per server retries
@@ -19,13 +22,13 @@ public final class DnsService implements AutoCloseable {
     private static final String NAME = "kube-dns";
 
     private final KubernetesClient client;
-    private final String address;
+    private final List<String> addresses;
     private final BackgroundTask task;
 
-    /** @param address such as {@code 10.43.0.10} */
-    public DnsService(KubernetesClient client, String address) {
+    /** @param addresses one for each IP family, such as {@code 10.43.0.10} */
+    public DnsService(KubernetesClient client, List<String> addresses) {
         this.client = client;
-        this.address = address;
+        this.addresses = List.copyOf(addresses);
         this.task = BackgroundTask.named("dns-service")
                 .untilSuccess()
                 .backoff(RETRY, RETRY)
@@ -38,15 +41,31 @@ public final class DnsService implements AutoCloseable {
         task.start();
     }
 
-    /** Creates the Service if it does not exist. */
+    /** Creates the Service if it does not exist, and adds the address of a new IP family. */
     private void ensure() {
         var services = client.services().inNamespace(NAMESPACE);
-        if (services.withName(NAME).get() == null) {
-            services.resource(service()).create();
+        Service stored = services.withName(NAME).get();
+        if (stored == null) {
+            services.resource(withAddresses(service())).create();
+        } else if (addresses.size() > 1 && ServiceAddresses.clusterIps(stored).equals(addresses.subList(0, 1))) {
+            services.resource(withAddresses(stored)).update();
         }
     }
 
-    private Service service() {
+    private Service withAddresses(Service service) {
+        return service.edit()
+                .editSpec()
+                .withClusterIP(addresses.getFirst())
+                .withClusterIPs(addresses)
+                .withIpFamilies(IpFamily.allOf(addresses).stream()
+                        .map(IpFamily::toString)
+                        .toList())
+                .withIpFamilyPolicy(addresses.size() > 1 ? "RequireDualStack" : "SingleStack")
+                .endSpec()
+                .build();
+    }
+
+    private static Service service() {
         return new ServiceBuilder()
                 .withNewMetadata()
                 .withName(NAME)
@@ -58,7 +77,6 @@ public final class DnsService implements AutoCloseable {
                 .endMetadata()
                 .withNewSpec()
                 .withType("ClusterIP")
-                .withClusterIP(address)
                 .addNewPort()
                 .withName("dns")
                 .withPort(53)

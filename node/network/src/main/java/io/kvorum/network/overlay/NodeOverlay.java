@@ -8,12 +8,15 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.PendingChanges;
 import io.kvorum.network.PodForwarding;
+import io.kvorum.network.kernel.NetworkDevice;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -23,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the routes to the pods of all other nodes, on a background thread. Create it before the informers start, and start it
+ * Maintains the routes of one IP family to the pods of all other nodes, on a background thread. Create it before the informers start, and start it
  * afterwards. Closing leaves the routes and the device, so that pods keep working while the process restarts.
  */
 public final class NodeOverlay implements AutoCloseable {
@@ -36,8 +39,7 @@ public final class NodeOverlay implements AutoCloseable {
      */
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
 
-    private static final Duration RETRY = Duration.ofSeconds(10);
-    /** The interval at which all routes are set again, because routes may have been changed manually or the uplink may have been down. */
+    /** The interval at which the routes that the kernel has rejected are tried again. */
     private static final Duration RENEWAL = Duration.ofMinutes(1);
 
     private final OverlayConfig config;
@@ -47,7 +49,12 @@ public final class NodeOverlay implements AutoCloseable {
     private final Consumer<String> loadRules;
     private final PeerSelection selection;
 
-    private OverlayLinks links;
+    /** Null if the next update must replace the whole state. */
+    private @Nullable OverlayLinks links;
+
+    private Optional<String> damage = Optional.empty();
+    private long renewalNanos;
+
     /** The peers of the last successful update. Unlike the state of {@code links}, they survive a renewal. */
     private SortedMap<String, Peer> routedPeers = new TreeMap<>();
 
@@ -82,10 +89,10 @@ public final class NodeOverlay implements AutoCloseable {
         this.annotate = annotate;
         this.loadRules = loadRules;
         this.selection = new PeerSelection(config);
-        this.links = new OverlayLinks(config);
+
         this.task = BackgroundTask.named("node-overlay")
                 .continuously()
-                .backoff(Duration.ofSeconds(1), RETRY)
+                .backoff(Duration.ofSeconds(1), NetworkDevice.CHECK_INTERVAL)
                 .expecting(EnvironmentFailed.class, UncheckedIOException.class, KubernetesClientException.class)
                 .neededForPods()
                 .build(this::syncOnChange);
@@ -104,10 +111,10 @@ public final class NodeOverlay implements AutoCloseable {
         return node == null
                 ? List.of()
                 : List.of(
-                        Peer.of(node, config.backend()),
-                        NodeClaims.podCidr(node),
+                        Peer.of(node, config.backend(), config.family()),
+                        NodeClaims.podCidrs(node),
                         NodeClaims.isServer(node),
-                        VxlanFilter.sources(node));
+                        OverlayRules.sources(node, config.family()));
     }
 
     public void start() {
@@ -120,34 +127,54 @@ public final class NodeOverlay implements AutoCloseable {
     }
 
     private void syncOnChange() throws InterruptedException {
-        if (!changes.await(task, RENEWAL)) {
-            links = new OverlayLinks(config);
+        boolean isChanged = changes.await(task, NetworkDevice.CHECK_INTERVAL);
+        if (needsRenewal()) {
+            links = null;
+        } else if (!isChanged) {
+            return;
         }
         changes.gather(GATHER);
         List<Node> all = nodes.get();
-        try {
-            all.stream().filter(this::isOwn).findFirst().ifPresent(own -> apply(own, all));
-        } catch (RuntimeException failure) {
-            links = new OverlayLinks(config); // The next attempt replaces the whole state.
-            throw failure;
-        }
+        all.stream()
+                .filter(this::isOwn)
+                .findFirst()
+                .ifPresent(
+                        own -> NodeClaims.podCidr(own, config.family()).ifPresent(podCidr -> apply(own, podCidr, all)));
         changes.applied();
         Thread.sleep(PAUSE_PER_NODE.multipliedBy(all.size()));
     }
 
-    private void apply(Node own, List<Node> all) {
-        if (own.getSpec() == null || own.getSpec().getPodCIDR() == null) {
-            return; // Its pod CIDR will arrive with a Node update.
+    private boolean needsRenewal() {
+        if (links == null) {
+            return false;
         }
-        if (config.backend() == OverlayConfig.Backend.VXLAN) {
-            loadRules.accept(VxlanFilter.script(config.nodeAddress(), all));
+        damage = links.findDamage();
+        return damage.isPresent() || (links.isIncomplete() && System.nanoTime() - renewalNanos > 0);
+    }
+
+    private void apply(Node own, IpNetwork podCidr, List<Node> all) {
+        OverlayConfig effective = FlannelAnnotations.overwrite(own, config.family())
+                .map(config::withPublicAddress)
+                .orElse(config);
+        OverlayLinks current = links != null && links.isFor(effective, podCidr) ? links : null;
+        links = null;
+        Uplink uplink = current == null ? Uplink.of(effective) : current.uplink();
+        loadRules.accept(OverlayRules.script(effective, uplink, all));
+        if (current == null) {
+            current = new OverlayLinks(effective, uplink, podCidr);
+            renewalNanos = System.nanoTime() + RENEWAL.toNanos();
         }
-        String hardwareAddress = links.ensureDevice(own.getSpec().getPodCIDR());
         SortedMap<String, Peer> peers = selection.select(all);
         try {
-            links.connect(peers);
+            current.connect(peers);
+            links = current;
+            damage.ifPresent(part -> LOG.atWarn()
+                    .addKeyValue("subject", part)
+                    .log("restored a part of the pod network that was removed"));
+            damage = Optional.empty();
         } finally {
-            announce(own, hardwareAddress); // Last, because it needs a quorum and the routes do not.
+            // Last, because it needs a quorum and the routes do not.
+            announce(own, FlannelAnnotations.of(effective, current.identity()));
         }
         if (!peers.equals(routedPeers)) {
             routedPeers = peers;
@@ -155,8 +182,7 @@ public final class NodeOverlay implements AutoCloseable {
         }
     }
 
-    private void announce(Node node, String hardwareAddress) {
-        SortedMap<String, String> wanted = FlannelAnnotations.of(config, hardwareAddress);
+    private void announce(Node node, SortedMap<String, String> wanted) {
         var known = node.getMetadata().getAnnotations();
         if (known == null || !known.entrySet().containsAll(wanted.entrySet())) {
             annotate.accept(FlannelAnnotations.patch(wanted));

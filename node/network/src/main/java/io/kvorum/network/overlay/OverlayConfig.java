@@ -1,35 +1,44 @@
 package io.kvorum.network.overlay;
 
+import io.kvorum.model.IpFamily;
+import java.nio.file.Path;
+
 /**
- * The settings of the overlay network. Immutable.
+ * The settings of the overlay network for one IP family. Immutable.
  *
- * @param nodeAddress the address at which other nodes reach this one
+ * @param publicAddress the address at which other nodes reach this one, which a router may translate to {@code nodeAddress}
+ * @param keyFile holds the node's WireGuard key
  * @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16}
  */
-public record OverlayConfig(String nodeName, String nodeAddress, String clusterCidr, Backend backend) {
+public record OverlayConfig(
+        String nodeName, String nodeAddress, String publicAddress, String clusterCidr, Backend backend, Path keyFile) {
     /** The flannel backend that carries packets between nodes. */
     public enum Backend {
         /** UDP encapsulation, which works wherever nodes can reach each other. */
-        VXLAN("vxlan", 50),
+        VXLAN("vxlan"),
         /** Plain routes, for nodes on the same link. */
-        HOST_GATEWAY("host-gw", 0);
+        HOST_GATEWAY("host-gw"),
+        /** Encrypted tunnels. */
+        WIREGUARD("wireguard");
 
         private final String flannelName;
-        private final int headerBytes;
 
-        Backend(String flannelName, int headerBytes) {
+        Backend(String flannelName) {
             this.flannelName = flannelName;
-            this.headerBytes = headerBytes;
         }
 
-        /** Returns the name used in flannel's annotations and in K3s's {@code --flannel-backend}. */
+        /** Returns the name used in flannel's annotations. */
         public String flannelName() {
             return flannelName;
         }
 
         /** The encapsulation overhead of each packet. */
-        int headerBytes() {
-            return headerBytes;
+        int headerBytes(IpFamily family) {
+            return switch (this) {
+                case VXLAN -> family.select(50, 70);
+                case HOST_GATEWAY -> 0;
+                case WIREGUARD -> 80;
+            };
         }
     }
 
@@ -39,6 +48,23 @@ public record OverlayConfig(String nodeName, String nodeAddress, String clusterC
      * @throws UplinkUnknown if no interface has the node's address
      */
     public int podMtuBytes() {
-        return Uplink.of(nodeAddress).mtuBytes() - backend.headerBytes();
+        return podMtuBytes(Uplink.of(this));
+    }
+
+    int podMtuBytes(Uplink uplink) {
+        return uplink.mtuBytes() - backend.headerBytes(family());
+    }
+
+    /** Returns the rules that must be loaded before any pod runs. */
+    public String guardRules() {
+        return OverlayRules.guard(this);
+    }
+
+    IpFamily family() {
+        return IpFamily.of(clusterCidr);
+    }
+
+    OverlayConfig withPublicAddress(String address) {
+        return new OverlayConfig(nodeName, nodeAddress, address, clusterCidr, backend, keyFile);
     }
 }

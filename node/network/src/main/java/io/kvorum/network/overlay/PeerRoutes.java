@@ -16,27 +16,25 @@ record PeerRoutes(List<String> routes, List<String> forwarding) {
     }
 
     /** Both maps are keyed by pod CIDR. Deletions come first. */
-    static PeerRoutes vxlan(SortedMap<String, Peer> before, SortedMap<String, Peer> after) {
-        String device = " dev " + VxlanDevice.NAME;
+    static PeerRoutes vxlan(SortedMap<String, Peer> before, SortedMap<String, Peer> after, String name) {
+        String device = " dev " + name;
         List<String> routes = new ArrayList<>();
         List<String> forwarding = new ArrayList<>();
         Set<String> kept = after.values().stream()
-                .map(peer -> peer.hardwareAddress() + peer.address())
+                .map(peer -> peer.identity() + peer.address())
                 .collect(Collectors.toSet());
         for (Peer gone : missing(before, after).values()) {
             if (!after.containsKey(gone.podCidr())) {
                 routes.add("route del " + gone.podCidr() + " via " + gone.gateway() + device);
                 routes.add("neigh del " + gone.gateway() + device);
             }
-            if (!kept.contains(gone.hardwareAddress() + gone.address())) {
-                forwarding.add("fdb del " + gone.hardwareAddress() + device + " dst " + gone.address() + " self");
+            if (!kept.contains(gone.identity() + gone.address())) {
+                forwarding.add("fdb del " + gone.identity() + device + " dst " + gone.address() + " self");
             }
         }
         for (Peer fresh : missing(after, before).values()) {
-            routes.add("neigh replace " + fresh.gateway() + " lladdr " + fresh.hardwareAddress() + device
-                    + " nud permanent");
-            forwarding.add(
-                    "fdb replace " + fresh.hardwareAddress() + device + " dst " + fresh.address() + " self permanent");
+            routes.add("neigh replace " + fresh.gateway() + " lladdr " + fresh.identity() + device + " nud permanent");
+            forwarding.add("fdb replace " + fresh.identity() + device + " dst " + fresh.address() + " self permanent");
             routes.add("route replace " + fresh.podCidr() + " via " + fresh.gateway() + device + " onlink");
         }
         return new PeerRoutes(routes, forwarding);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Selects the nodes that get routes, and excludes those whose values would affect the routes to others. Used by one thread. */
 final class PeerSelection {
     private static final List<IpNetwork> NOT_UNICAST = Stream.of(
-                    "0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/4", "255.255.255.255/32")
+                    "0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/4", "255.255.255.255/32", "::/96", "fe80::/10", "ff00::/8")
             .map(IpNetwork::parse)
             .toList();
     private static final Pattern MULTICAST_OR_ZERO = Pattern.compile(".[13579bdf]:.*|[0:]+");
@@ -39,12 +39,12 @@ final class PeerSelection {
         SortedMap<String, Peer> peers = new TreeMap<>();
         excluded.filter(
                 inOrder(nodes),
-                node -> Peer.of(node, config.backend()).ifPresent(peer -> {
+                node -> Peer.of(node, config.backend(), config.family()).ifPresent(peer -> {
                     require(
                             !owners.rejects(node),
                             "its pod CIDR is outside the cluster CIDR or overlaps that of another node");
                     require(isUsable(peer), "its public-ip is not the address of a host");
-                    String hardware = peer.hardwareAddress();
+                    String hardware = config.backend() == OverlayConfig.Backend.VXLAN ? peer.identity() : "";
                     require(!MULTICAST_OR_ZERO.matcher(hardware).matches(), "its VtepMAC is not a unicast address");
                     require(
                             hardware.isEmpty()
@@ -64,9 +64,8 @@ final class PeerSelection {
         List<Node> first = new ArrayList<>();
         List<Node> last = new ArrayList<>();
         for (Node node : nodes.stream().sorted(NodeClaims.PRECEDENCE).toList()) {
-            boolean isDerived = Peer.of(node, config.backend())
-                    .filter(peer ->
-                            peer.hardwareAddress().equals(VxlanDevice.hardwareAddress(peer.address(), peer.podCidr())))
+            boolean isDerived = Peer.of(node, config.backend(), config.family())
+                    .filter(peer -> peer.identity().equals(VxlanDevice.hardwareAddress(peer.address(), peer.podCidr())))
                     .isPresent();
             (isDerived || NodeClaims.isServer(node) ? first : last).add(node);
         }
@@ -74,10 +73,13 @@ final class PeerSelection {
         return first;
     }
 
-    private static boolean isUsable(Peer peer) {
+    private boolean isUsable(Peer peer) {
         IpNetwork address = IpNetwork.address(peer.address()).orElseThrow();
         return NOT_UNICAST.stream().noneMatch(range -> range.contains(address))
-                && !IpNetwork.parse(peer.podCidr()).contains(address);
+                && !(config.backend() == OverlayConfig.Backend.WIREGUARD
+                                ? clusterCidr
+                                : IpNetwork.parse(peer.podCidr()))
+                        .contains(address);
     }
 
     private static void require(boolean condition, String problem) {

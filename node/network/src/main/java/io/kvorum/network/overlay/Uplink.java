@@ -1,47 +1,36 @@
 package io.kvorum.network.overlay;
 
 import io.kvorum.network.Command;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.kvorum.network.kernel.NetworkDevice;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The network interface that has this node's address, and its MTU. */
-record Uplink(String device, int mtuBytes) {
+/** The network interface and the local address that carry the overlay's packets. */
+record Uplink(String device, String address, int mtuBytes) {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-    /** @throws UplinkUnknown when no device has this address */
-    static Uplink of(String address) {
-        String listed = Command.of(DEADLINE, "ip", "-o", "address", "show", "to", address + "/32")
-                .runOrThrow();
-        String device = listed.lines()
-                .map(line -> List.of(line.strip().split("\\s+")))
-                .filter(words -> words.size() > 1)
-                .map(words -> words.get(1))
+    /**
+     * Prefers the public address if this host has it.
+     *
+     * @throws UplinkUnknown if no device has the node's address
+     */
+    static Uplink of(OverlayConfig config) {
+        return Stream.of(config.publicAddress(), config.nodeAddress())
+                .distinct()
+                .flatMap(address -> with(address).stream())
                 .findFirst()
-                .orElseThrow(() -> new UplinkUnknown(address));
-        return new Uplink(device, mtu(device));
+                .orElseThrow(() -> new UplinkUnknown(config.nodeAddress()));
     }
 
-    private static int mtu(String device) {
-        Path file = Path.of("/sys/class/net", device, "mtu");
-        try {
-            if (Files.exists(file)) {
-                return Integer.parseInt(Files.readString(file).strip());
-            }
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(file + " cannot be read", unreadable);
-        }
-        return mtuAsListed(device);
-    }
-
-    /** Returns the MTU of a device. This is the fallback for when /sys shows another network namespace. */
-    private static int mtuAsListed(String device) {
-        String listed =
-                Command.of(DEADLINE, "ip", "-o", "link", "show", "dev", device).runOrThrow();
-        List<String> words = List.of(listed.split("\\s+"));
-        return Integer.parseInt(words.get(words.indexOf("mtu") + 1));
+    private static Optional<Uplink> with(String address) {
+        return Command.of(DEADLINE, "ip", "-o", "address", "show", "to", address)
+                .runOrThrow()
+                .lines()
+                .map(line -> line.strip().split("\\s+"))
+                .filter(words -> words.length > 1)
+                .map(words -> words[1])
+                .findFirst()
+                .flatMap(name -> NetworkDevice.find(name).map(device -> new Uplink(name, address, device.mtuBytes())));
     }
 }

@@ -1,76 +1,58 @@
 package io.kvorum.network.overlay;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
+import io.kvorum.network.IpBatch;
 import java.time.Duration;
 import java.util.List;
 
-/** The VXLAN device flannel.1. Not thread-safe. */
+/** Creates the VXLAN device of an IP family. Stateless. */
 final class VxlanDevice {
-    static final String NAME = "flannel.1";
     static final int NETWORK = 1;
     static final int PORT = 8472;
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private VxlanDevice() {}
 
+    static String name(IpFamily family) {
+        return family.select("flannel.1", "flannel-v6.1");
+    }
+
     /** Creates the device, or recreates it if its uplink changed. Returns its MAC address, which is kept if possible. */
     static String ensure(OverlayConfig config, Uplink uplink, String podCidr) {
-        String found = list();
-        if (!isRight(found, config, uplink)) {
+        String name = name(config.family());
+        String found = list(name);
+        if (!isRight(found, uplink)) {
             if (!found.isEmpty()) {
-                ip("link", "delete", NAME);
+                IpBatch.run(List.of("link delete " + name));
             }
-            make(config, uplink, podCidr);
+            create(name, uplink, hardwareAddress(config.publicAddress(), podCidr));
         }
-        int mtu = uplink.mtuBytes() - config.backend().headerBytes();
-        ip("link", "set", NAME, "mtu", Integer.toString(mtu), "up");
-        String own = podCidr.substring(0, podCidr.indexOf('/')) + "/32";
-        Command.Outcome addresses = Command.of(DEADLINE, "ip", "-o", "-4", "address", "show", "dev", NAME)
-                .run();
-        if (!addresses.output().contains(" " + own + " ")) {
-            ip("address", "flush", "dev", NAME);
-            ip("address", "replace", own, "dev", NAME);
-        }
-        return currentHardwareAddress();
+        return OverlayLinks.device(name).mac();
     }
 
     /** Lists nothing if the device does not exist. */
-    private static String list() {
-        return Command.of(DEADLINE, "ip", "-d", "-o", "link", "show", "dev", NAME)
+    private static String list(String name) {
+        return Command.of(DEADLINE, "ip", "-d", "-o", "link", "show", "dev", name)
                 .run()
                 .output();
     }
 
-    private static boolean isRight(String found, OverlayConfig config, Uplink uplink) {
+    private static boolean isRight(String found, Uplink uplink) {
         return found.contains(" vxlan id " + NETWORK + " ")
-                && found.contains(" local " + config.nodeAddress() + " ")
+                && found.contains(" local " + uplink.address() + " ")
                 && found.contains(" dev " + uplink.device() + " ")
                 && found.contains(" dstport " + PORT + " ");
     }
 
-    /** Creates the device. It is not an error if a command left by a killed process creates the device concurrently. */
-    private static void make(OverlayConfig config, Uplink uplink, String podCidr) {
+    /** It is not an error if a command left by a killed process creates the device concurrently. */
+    private static void create(String name, Uplink uplink, String mac) {
         try {
-            ip(
-                    "link",
-                    "add",
-                    NAME,
-                    "address",
-                    hardwareAddress(config.nodeAddress(), podCidr),
-                    "type",
-                    "vxlan",
-                    "id",
-                    Integer.toString(NETWORK),
-                    "local",
-                    config.nodeAddress(),
-                    "dev",
-                    uplink.device(),
-                    "dstport",
-                    Integer.toString(PORT),
-                    "nolearning");
+            IpBatch.run(List.of("link add %s address %s type vxlan id %d local %s dev %s dstport %d nolearning"
+                    .formatted(name, mac, NETWORK, uplink.address(), uplink.device(), PORT)));
         } catch (CommandFailed rejected) {
-            if (!isRight(list(), config, uplink)) {
+            if (!isRight(list(name), uplink)) {
                 throw rejected;
             }
         }
@@ -86,23 +68,5 @@ final class VxlanDevice {
         return "02:%02x:%02x:%02x:%02x:%02x"
                 .formatted(
                         more & 0xff, (mixed >>> 24) & 0xff, (mixed >>> 16) & 0xff, (mixed >>> 8) & 0xff, mixed & 0xff);
-    }
-
-    private static String currentHardwareAddress() {
-        String listed =
-                Command.of(DEADLINE, "ip", "-o", "link", "show", "dev", NAME).runOrThrow();
-        List<String> words = List.of(listed.split("\\s+"));
-        return words.get(words.indexOf("link/ether") + 1);
-    }
-
-    static void remove() {
-        Command.of(DEADLINE, "ip", "link", "delete", NAME).run();
-    }
-
-    private static void ip(String... words) {
-        String[] command = new String[words.length + 1];
-        command[0] = "ip";
-        System.arraycopy(words, 0, command, 1, words.length);
-        Command.of(DEADLINE, command).runOrThrow();
     }
 }

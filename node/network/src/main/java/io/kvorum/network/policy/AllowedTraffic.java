@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.policy.Peer.NumberedPort;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import java.util.ArrayList;
@@ -57,7 +58,9 @@ record AllowedTraffic(Optional<Ports> ports, List<Peer> peers) {
                     if (rule.getPorts().isEmpty()) {
                         allowances.add(new AllowedTraffic(Optional.empty(), peers));
                     }
-                    rule.getPorts().forEach(port -> allowances.addAll(outwards(port, peers, allPods, budget)));
+                    rule.getPorts()
+                            .forEach(port -> allowances.addAll(
+                                    outwards(port, peers, allPods, budget, IpFamily.of(pod.address()))));
                 });
         }
         allowances.removeIf(each -> each.ports()
@@ -82,7 +85,7 @@ record AllowedTraffic(Optional<Ports> ports, List<Peer> peers) {
     }
 
     private static List<AllowedTraffic> outwards(
-            NetworkPolicyPort port, List<Peer> peers, List<PolicyPod> allPods, RuleBudget budget) {
+            NetworkPolicyPort port, List<Peer> peers, List<PolicyPod> allPods, RuleBudget budget, IpFamily family) {
         Optional<PortName> name = name(port);
         if (name.isEmpty()) {
             return List.of(new AllowedTraffic(Optional.of(numbered(port)), peers));
@@ -97,7 +100,8 @@ record AllowedTraffic(Optional<Ports> ports, List<Peer> peers) {
                 .map(number -> new AllowedTraffic(
                         Optional.of(new Ports(name.get().protocol(), number, number)),
                         peers.stream()
-                                .flatMap(peer -> Peer.having(peer, new NumberedPort(name.get(), number)).stream())
+                                .flatMap(peer ->
+                                        Peer.having(peer, new NumberedPort(name.get(), number), family).stream())
                                 .toList()))
                 .toList();
     }

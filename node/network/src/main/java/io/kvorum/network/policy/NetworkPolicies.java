@@ -14,6 +14,7 @@ import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.objects.PodCidrOwners;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.BudgetWarnings;
@@ -25,6 +26,8 @@ import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftTables;
 import io.kvorum.network.PendingChanges;
 import io.kvorum.network.dns.DnsConfig;
+import io.kvorum.network.kernel.NetworkDevice;
+import io.kvorum.network.kernel.RuleCounter;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import io.kvorum.network.policy.StartingPods.Starting;
 import java.io.UncheckedIOException;
@@ -36,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -58,38 +62,39 @@ public final class NetworkPolicies implements AutoCloseable {
      */
     private static final int REST = 4;
 
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration LIST_DEADLINE = Duration.ofSeconds(30);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
-    /**
-     * Represents cluster DNS as a pod. Cluster DNS runs in each node's process, but policies written for K3s select it by the labels of
-     * DNS pods.
-     */
-    private static final PolicyPod CLUSTER_DNS = new PolicyPod(
-            "kube-system",
-            Map.of("k8s-app", "kube-dns"),
-            DnsConfig.LOCAL_ADDRESS,
-            new TreeMap<>(Map.of(new PortName("udp", "dns"), 53, new PortName("tcp", "dns-tcp"), 53)),
-            "");
+    /** The state of one IP family. */
+    private static final class Table {
+        final IpFamily family;
+        final StartingPods starting = new StartingPods();
+        final RuleCounter counter;
+
+        /** The rules in the kernel; null if unknown. */
+        @Nullable
+        NftRuleset loaded;
+
+        Table(IpFamily family) {
+            this.family = family;
+            this.counter = new RuleCounter(family, PolicyTable.TABLE);
+        }
+    }
 
     /** The informers that start only once a policy exists. */
     private record Peers(Informers informers, Informer<Pod> pods, Informer<Namespace> namespaces) {}
 
     private final Informer<NetworkPolicy> policies;
     private final Informer<Node> nodes;
-    private final Optional<IpNetwork> clusterCidr;
+    private final List<String> clusterCidrs;
     private final KubernetesClient client;
     private final String nodeName;
     private final LocalPods localPods;
     private final BudgetWarnings warnings;
-    private final StartingPods starting = new StartingPods();
+    private final List<Table> tables;
     private final PendingChanges changes = new PendingChanges();
-
-    /** The rules in the kernel; null if unknown. */
-    private @Nullable NftRuleset loaded;
 
     private volatile @Nullable Peers peers;
     private @Nullable List<String> rejection;
@@ -97,13 +102,13 @@ public final class NetworkPolicies implements AutoCloseable {
     private long gatherMillis = SHORTEST_GATHER_MILLIS;
     private final BackgroundTask task;
 
-    /** @param clusterCidr empty with another CNI plugin, which may ignore the nodes' pod CIDRs */
+    /** @param clusterCidrs empty with another CNI plugin, which may ignore the nodes' pod CIDRs */
     public NetworkPolicies(
             Informers informers,
             KubernetesClient client,
             String nodeName,
             LocalPods localPods,
-            Optional<IpNetwork> clusterCidr,
+            List<String> clusterCidrs,
             EventRecorder events) {
         this.warnings = new BudgetWarnings(
                 events,
@@ -115,8 +120,10 @@ public final class NetworkPolicies implements AutoCloseable {
                 changes.signal();
             }
         });
-        this.nodes = informers.of(Node.class).onChange(whereDiffers(NodeClaims::podCidr));
-        this.clusterCidr = clusterCidr;
+        this.nodes = informers.of(Node.class).onChange(whereDiffers(NodeClaims::podCidrs));
+        this.clusterCidrs = List.copyOf(clusterCidrs);
+        this.tables =
+                localPods.views().stream().map(view -> new Table(view.family())).toList();
         this.client = client;
         this.nodeName = nodeName;
         this.localPods = localPods;
@@ -133,13 +140,13 @@ public final class NetworkPolicies implements AutoCloseable {
     }
 
     /** Removes the rules of an earlier run when network policies are disabled. */
-    public static void removeRules() {
+    public static void removeRules(IpFamily family) {
         try {
-            load(PolicyTable.NONE.whole());
+            NftTables.load(family, PolicyTable.NONE.whole());
         } catch (CommandFailed failure) {
             LOG.atWarn()
                     .addKeyValue("why", failure.getMessage())
-                    .addKeyValue("remedy", "nft delete table ip " + PolicyTable.TABLE)
+                    .addKeyValue("remedy", "nft delete table " + family.select("ip ", "ip6 ") + PolicyTable.TABLE)
                     .log("failed to remove the network policy rules; they may still be enforced");
         }
     }
@@ -154,8 +161,10 @@ public final class NetworkPolicies implements AutoCloseable {
      * @throws PoliciesNotEnforced after a few seconds
      */
     public void awaitInForce(Pod pod, String address) {
-        Optional<PolicyPod> seen = address.contains(":") ? Optional.empty() : PolicyPod.of(pod, address);
-        if (seen.isEmpty()) {
+        Optional<Table> table =
+                tables.stream().filter(each -> each.family.includes(address)).findFirst();
+        Optional<PolicyPod> seen = PolicyPod.of(pod, address);
+        if (seen.isEmpty() || table.isEmpty()) {
             return;
         }
         boolean isSelected = policies.isListed()
@@ -164,7 +173,7 @@ public final class NetworkPolicies implements AutoCloseable {
                                 policy.getSpec().getPodSelector(),
                                 pod.getMetadata().getLabels()));
         // Add the pod last, so that any ruleset that includes the pod also includes the policies that select the pod.
-        Starting own = starting.add(pod.getMetadata().getUid(), seen.get(), isSelected);
+        Starting own = table.get().starting.add(pod.getMetadata().getUid(), seen.get(), isSelected);
         if (isSelected && own.inForce().getCount() > 0) {
             changes.signal();
             await(own, pod.getMetadata().getName());
@@ -184,39 +193,49 @@ public final class NetworkPolicies implements AutoCloseable {
 
     /** Signals that the pod was removed from this node. */
     public void forget(String podUid) {
-        starting.forget(podUid);
+        tables.forEach(table -> table.starting.forget(podUid));
         changes.signal(); // The API server may have reported its deletion earlier.
     }
 
     private void syncOnChange() throws InterruptedException {
-        if (changes.await(task, CHECK_INTERVAL) || isRemoved()) {
+        boolean isDue = changes.await(task, NetworkDevice.CHECK_INTERVAL);
+        for (Table table : tables) {
+            isDue |= detectRemoval(table);
+        }
+        if (isDue) {
             changes.gather(Duration.ofMillis(gatherMillis));
             long begin = System.nanoTime();
-            apply();
+            Map<ObjectKey, NetworkPolicy> overBudget = new TreeMap<>();
+            for (Table table : tables) {
+                apply(table, policy -> overBudget.put(ObjectKey.of(policy), policy));
+            }
+            isFirstUpdate = false;
+            warnings.report(overBudget.values());
             changes.applied();
             gatherMillis = Math.clamp(
                     REST * (System.nanoTime() - begin) / 1_000_000, SHORTEST_GATHER_MILLIS, LONGEST_GATHER_MILLIS);
         }
     }
 
-    private boolean isRemoved() {
-        if (loaded == null || loaded.isEmpty() || !NftTables.isGone(PolicyTable.TABLE)) {
+    private static boolean detectRemoval(Table table) {
+        if (table.loaded == null || table.loaded.isEmpty() || !table.counter.hasFewerThan(table.loaded::ruleCount)) {
             return false;
         }
-        loaded = null;
-        LOG.atWarn().log("the network policy rules were removed, for example by nft flush ruleset; reloading them");
+        table.loaded = null;
+        LOG.atWarn()
+                .addKeyValue("family", table.family)
+                .log("the network policy rules were removed, for example by nft flush ruleset; reloading them");
         return true;
     }
 
-    private void apply() throws InterruptedException {
-        List<Starting> waiting = starting.all();
+    private void apply(Table table, Consumer<NetworkPolicy> overBudget) throws InterruptedException {
+        List<Starting> waiting = table.starting.all();
         try {
-            NftRuleset wanted = wanted(waiting);
-            String script = loaded == null ? wanted.whole() : wanted.changeFrom(loaded);
-            loaded = null; // After a failure, the next attempt replaces the whole table.
-            load(script);
-            loaded = wanted;
-            isFirstUpdate = false;
+            NftRuleset wanted = wanted(table.family, waiting, overBudget);
+            String script = table.loaded == null ? wanted.whole() : wanted.changeFrom(table.loaded);
+            table.loaded = null; // After a failure, the next attempt replaces the whole table.
+            NftTables.load(table.family, script);
+            table.loaded = wanted;
             waiting.forEach(each -> each.inForce().countDown());
         } catch (CommandFailed | UncheckedIOException | KubernetesClientException failure) {
             throw new NetworkUpdateFailed(
@@ -227,7 +246,8 @@ public final class NetworkPolicies implements AutoCloseable {
     }
 
     /** Computes the desired rules. Throws while pods and namespaces cannot be listed; the loaded rules then stay unchanged. */
-    private NftRuleset wanted(List<Starting> waiting) throws InterruptedException {
+    private NftRuleset wanted(IpFamily family, List<Starting> waiting, Consumer<NetworkPolicy> overBudget)
+            throws InterruptedException {
         List<NetworkPolicy> all = policies.all();
         if (all.isEmpty()) {
             return PolicyTable.NONE;
@@ -247,22 +267,29 @@ public final class NetworkPolicies implements AutoCloseable {
             }
         }
         List<PolicyPod> pods = new ArrayList<>(StartingPods.merge(
-                known.pods().all(), waiting, pod -> isLocal(pod) ? localPods.find(pod) : Optional.empty()));
-        clusterCidr
+                family,
+                known.pods().all(),
+                waiting,
+                pod -> isLocal(pod) ? localPods.in(family).find(pod) : Optional.empty()));
+        family.first(clusterCidrs)
+                .map(IpNetwork::parse)
                 .map(cidr -> new PodCidrOwners(nodes.all(), cidr))
                 .ifPresent(owners ->
                         pods.removeIf(pod -> !pod.node().equals(nodeName) && pod.hasAddressOfAnotherNode(owners)));
-        pods.add(CLUSTER_DNS);
+        pods.add(clusterDns(family));
         Map<String, Map<String, String>> namespaces = known.namespaces().all().stream()
                 .collect(Collectors.toMap(each -> each.getMetadata().getName(), NetworkPolicies::labels));
-        Map<ObjectKey, NetworkPolicy> overBudget = new TreeMap<>();
-        NftRuleset rules = PolicyTable.of(
-                new PolicyTable.View(all, namespaces, pods),
-                nodeName,
-                rejection(),
-                policy -> overBudget.put(ObjectKey.of(policy), policy));
-        warnings.report(overBudget.values());
-        return rules;
+        return PolicyTable.of(new PolicyTable.View(family, all, namespaces, pods), nodeName, rejection(), overBudget);
+    }
+
+    /** Represents cluster DNS as a pod. It runs in each node's process, but policies written for K3s select it by the labels of DNS pods. */
+    private static PolicyPod clusterDns(IpFamily family) {
+        return new PolicyPod(
+                "kube-system",
+                Map.of("k8s-app", "kube-dns"),
+                DnsConfig.localAddress(family),
+                new TreeMap<>(Map.of(new PortName("udp", "dns"), 53, new PortName("tcp", "dns-tcp"), 53)),
+                "");
     }
 
     private boolean isLocal(Pod pod) {
@@ -284,7 +311,11 @@ public final class NetworkPolicies implements AutoCloseable {
             Informers informers = new Informers(client);
             peers = new Peers(
                     informers,
-                    informers.of(Pod.class).onChange(whereDiffers(PolicyPod::of)),
+                    informers
+                            .of(Pod.class)
+                            .onChange(whereDiffers(pod -> tables.stream()
+                                    .map(table -> PolicyPod.of(pod, table.family))
+                                    .toList())),
                     informers.of(Namespace.class).onChange(whereDiffers(NetworkPolicies::labels)));
         }
         return peers;
@@ -302,12 +333,6 @@ public final class NetworkPolicies implements AutoCloseable {
 
     private static Map<String, String> labels(Namespace namespace) {
         return Optional.ofNullable(namespace.getMetadata().getLabels()).orElse(Map.of());
-    }
-
-    private static void load(String script) {
-        if (!script.isEmpty()) {
-            new Command(List.of("nft", "-f", "-"), script, NFT_DEADLINE).runOrThrow();
-        }
     }
 
     @Override

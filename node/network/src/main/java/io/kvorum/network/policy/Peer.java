@@ -3,6 +3,7 @@ package io.kvorum.network.policy;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.kvorum.client.objects.LabelSelectors;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The peers that a policy rule allows. */
 sealed interface Peer {
-    Peer EVERYONE = new Block("0.0.0.0/0", List.of());
+    /** All addresses of both families. */
+    Block EVERYONE = new Block("any", List.of());
 
     /** IP addresses, of pods or not. */
     record Block(String cidr, List<String> except) implements Peer {
@@ -56,12 +58,14 @@ sealed interface Peer {
     }
 
     /** The part of this peer that has the named port; empty for IP blocks, which have no named ports. */
-    static Optional<Peer> having(Peer peer, NumberedPort port) {
+    static Optional<Peer> having(Peer peer, NumberedPort port, IpFamily family) {
         return switch (peer) {
             case Pods some ->
                 Optional.of(new Pods(some.policyNamespace, some.namespaces, some.pods, Optional.of(port)));
             case Block block
-            when block.equals(EVERYONE) -> Optional.of(new Pods("", new LabelSelector(), null, Optional.of(port)));
+            when block.except().isEmpty()
+                    && List.of(EVERYONE.cidr(), family.anyAddress() + "/0").contains(block.cidr()) ->
+                Optional.of(new Pods("", new LabelSelector(), null, Optional.of(port)));
             case Block _ -> Optional.empty();
         };
     }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.objects.PodCidrOwners;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
@@ -40,8 +41,10 @@ record PolicyPod(
     }
 
     /** Empty if the pod has no address yet, has released it, or uses the host network. */
-    static Optional<PolicyPod> of(Pod pod) {
-        return pod.getStatus() == null ? Optional.empty() : address(pod).flatMap(address -> of(pod, address));
+    static Optional<PolicyPod> of(Pod pod, IpFamily family) {
+        return pod.getStatus() == null
+                ? Optional.empty()
+                : family.first(addresses(pod)).flatMap(address -> of(pod, address));
     }
 
     /** Uses an address that may not be in the pod's status yet. */
@@ -65,11 +68,11 @@ record PolicyPod(
                 .isPresent();
     }
 
-    private static Optional<String> address(Pod pod) {
+    private static List<String> addresses(Pod pod) {
         List<String> all = new ArrayList<>();
         Optional.ofNullable(pod.getStatus().getPodIP()).ifPresent(all::add);
         pod.getStatus().getPodIPs().forEach(each -> all.add(each.getIp()));
-        return RuleValues.addresses(all).stream().findFirst();
+        return RuleValues.addresses(all);
     }
 
     private static SortedMap<PortName, Integer> ports(Pod pod) {

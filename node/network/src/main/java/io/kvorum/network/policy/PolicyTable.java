@@ -2,6 +2,7 @@ package io.kvorum.network.policy;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.kvorum.client.objects.LabelSelectors;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.Sha256;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftRuleset.ElementSet;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Builds the nftables table that enforces policies for the pods of one node. A new connection costs a few lookups, regardless
@@ -40,7 +42,11 @@ final class PolicyTable {
     private static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
 
     /** @param namespaces their labels, by name */
-    record View(List<NetworkPolicy> policies, Map<String, Map<String, String>> namespaces, List<PolicyPod> pods) {
+    record View(
+            IpFamily family,
+            List<NetworkPolicy> policies,
+            Map<String, Map<String, String>> namespaces,
+            List<PolicyPod> pods) {
         View {
             policies = List.copyOf(policies);
             namespaces = Map.copyOf(namespaces);
@@ -106,21 +112,32 @@ final class PolicyTable {
     }
 
     private void addHooks() {
-        String answers = "ct state established,related accept";
+        List<String> common = new ArrayList<>(List.of("ct state established,related accept"));
         // As in K3s: policies apply to ports, and ICMP has none.
-        String pings = "icmp type { echo-request, destination-unreachable, time-exceeded } accept";
+        common.add(view.family()
+                .select(
+                        "icmp type { echo-request, destination-unreachable, time-exceeded } accept",
+                        "icmpv6 type { echo-request, destination-unreachable, time-exceeded, packet-too-big, nd-neighbor-solicit, nd-neighbor-advert,"
+                                + " mld-listener-report, mld2-listener-report } accept"));
+        if (view.family() == IpFamily.IPV6) {
+            // No policy knows the link-local addresses of the pods on the bridge.
+            common.addAll(List.of("iifname cni0 ip saddr fe80::/10 drop", "oifname cni0 ip daddr fe80::/10 drop"));
+        }
         String egress = "ip saddr vmap @egress";
-        chains.put(
+        addHook(
                 "forward",
-                List.of(
-                        "type filter hook forward priority -5; policy accept;",
-                        answers,
-                        pings,
-                        "ip saddr . ip daddr @" + ITSELF + " accept",
-                        egress,
-                        "ip daddr vmap @ingress"));
+                common,
+                List.of("ip saddr . ip daddr @" + ITSELF + " accept", egress, "ip daddr vmap @ingress"));
         // Traffic from a node to its own pods, such as probes, passes none of our hooks.
-        chains.put("input", List.of("type filter hook input priority -5; policy accept;", answers, pings, egress));
+        addHook("input", common, List.of(egress));
+    }
+
+    private void addHook(String hook, List<String> common, List<String> rules) {
+        chains.put(
+                hook,
+                Stream.of(List.of("type filter hook " + hook + " priority -5; policy accept;"), common, rules)
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     private void restrict(
@@ -173,10 +190,12 @@ final class PolicyTable {
     }
 
     private String verdict(Direction direction, List<Peer> peers, RuleBudget budget) {
-        AddressRanges blocks = AddressRanges.of(peers.stream()
-                .filter(Peer.Block.class::isInstance)
-                .map(Peer.Block.class::cast)
-                .toList());
+        AddressRanges blocks = AddressRanges.of(
+                view.family(),
+                peers.stream()
+                        .filter(Peer.Block.class::isInstance)
+                        .map(Peer.Block.class::cast)
+                        .toList());
         List<Peer.Pods> selectors = peers.stream()
                 .filter(Peer.Pods.class::isInstance)
                 .map(Peer.Pods.class::cast)

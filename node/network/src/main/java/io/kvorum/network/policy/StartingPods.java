@@ -1,6 +1,7 @@
 package io.kvorum.network.policy;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.LocalPods;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,7 +55,10 @@ final class StartingPods {
      * @param actual finds the state of a pod of this node, which an earlier process may have started
      */
     static List<PolicyPod> merge(
-            List<Pod> listed, List<Starting> starting, Function<Pod, Optional<LocalPods.State>> actual) {
+            IpFamily family,
+            List<Pod> listed,
+            List<Starting> starting,
+            Function<Pod, Optional<LocalPods.State>> actual) {
         Map<String, Pod> others = new LinkedHashMap<>();
         listed.forEach(pod -> others.put(pod.getMetadata().getUid(), pod));
         List<PolicyPod> all = new ArrayList<>();
@@ -70,7 +74,7 @@ final class StartingPods {
                 .flatMap(pod -> actual
                         .apply(pod)
                         .map(state -> state.address().flatMap(address -> PolicyPod.of(pod, address)))
-                        .orElseGet(() -> PolicyPod.of(pod))
+                        .orElseGet(() -> PolicyPod.of(pod, family))
                         .stream())
                 .filter(pod -> !taken.contains(pod.address()))
                 .forEach(all::add);

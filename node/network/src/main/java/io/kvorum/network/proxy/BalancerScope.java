@@ -3,8 +3,10 @@ package io.kvorum.network.proxy;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.network.RuleValues;
+import io.kvorum.network.dns.DnsConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param boundPorts nft elements with the address, protocol and port of each socket that a host process has bound
  */
 record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
-    static final BalancerScope ALL = new BalancerScope(List.of(IpNetwork.parse("0.0.0.0/0")), List.of());
+    static final BalancerScope ALL =
+            new BalancerScope(List.of(IpNetwork.parse("0.0.0.0/0"), IpNetwork.parse("::/0")), List.of());
     static final BalancerScope NONE = new BalancerScope(List.of(), List.of());
 
     private static final String ADDRESSES = "kvorum.io/servicelb-addresses";
     private static final String BOUND_PORTS = "kvorum.io/bound-ports";
-    private static final Pattern BOUND = Pattern.compile("(TCP|UDP)/([0-9.]+):(\\d{1,5})");
+    private static final Pattern BOUND = Pattern.compile("(TCP|UDP)/\\[?([0-9a-f.:]+)]?:(\\d{1,5})");
 
     BalancerScope {
         networks = List.copyOf(networks);
@@ -40,10 +43,9 @@ record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(node.getMetadata().getAnnotations(), Map.of());
         List<IpNetwork> networks = Stream.of(
-                        annotations.getOrDefault(ADDRESSES, "0.0.0.0/0").split(","))
+                        annotations.getOrDefault(ADDRESSES, "0.0.0.0/0,::/0").split(","))
                 .map(String::strip)
                 .flatMap(text -> IpNetwork.cidr(text).or(() -> IpNetwork.address(text)).stream())
-                .filter(IpNetwork::isIpv4)
                 .map(network -> network.subnet(0, network.prefix()))
                 .toList();
         List<String> bound = Stream.of(annotations.getOrDefault(BOUND_PORTS, "").split(","))
@@ -51,7 +53,6 @@ record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
                 .filter(Matcher::matches)
                 .filter(entry -> RuleValues.isPort(Integer.parseInt(entry.group(3))))
                 .flatMap(entry -> IpNetwork.address(entry.group(2))
-                        .filter(IpNetwork::isIpv4)
                         .map(IpNetwork::addressText)
                         .map(address -> "%s . %s . %d"
                                 .formatted(
@@ -71,13 +72,17 @@ record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
     }
 
     /** Returns the chain that sends packets for the node's own addresses to a verdict map of protocols and ports. */
-    List<String> chain(String map) {
+    List<String> chain(IpFamily family, String map) {
         List<String> rules = new ArrayList<>();
-        rules.add("ip daddr 169.254.0.0/16 return"); // cluster DNS
-        if (!boundPorts.isEmpty()) {
-            rules.add("ip daddr . meta l4proto . th dport { " + String.join(", ", boundPorts) + " } return");
+        rules.add("ip daddr %s return"
+                .formatted(family.select("169.254.0.0/16", DnsConfig.localAddress(family)))); // cluster DNS
+        List<String> bound = family.filter(boundPorts);
+        if (!bound.isEmpty()) {
+            rules.add("ip daddr . meta l4proto . th dport { " + String.join(", ", bound) + " } return");
         }
-        networks.forEach(network -> rules.add("ip daddr %s meta l4proto . th dport vmap @%s".formatted(network, map)));
+        networks.stream()
+                .filter(network -> network.family() == family)
+                .forEach(network -> rules.add("ip daddr %s meta l4proto . th dport vmap @%s".formatted(network, map)));
         return rules;
     }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.UrlHost;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.time.Duration;
@@ -60,7 +62,12 @@ final class ConntrackCleanup {
         List<List<String>> commands = new ArrayList<>();
         // The next packet of an open connection then reaches another pod, which resets it, so that the client can
         // reconnect. A connection that is being opened gets a reachable backend.
-        replaced.forEach(address -> commands.add(List.of("conntrack", "-D", "--dst-nat=" + address)));
+        replaced.forEach(address -> commands.add(List.of(
+                "conntrack",
+                "-D",
+                "-f",
+                IpFamily.of(address).select("ipv4", "ipv6"),
+                "--dst-nat=" + UrlHost.of(address))));
         gone.forEach(flow -> commands.add(flow.forget()));
         forget(commands);
     }

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * @param addresses addresses of servers that no Node may list, such as the virtual IP; on a server, the first is its advertised address
  * @param endpoints the servers, load balancers and datastores that this node connects to; may be unresolved
  */
-public record ControlPlaneAccess(List<Integer> ports, List<String> addresses, List<InetSocketAddress> endpoints) {
+public record ControlPlaneAccess(
+        List<Integer> ports, List<String> addresses, List<InetSocketAddress> endpoints, boolean hasWireGuard) {
     public static final ControlPlaneAccess NONE = new ControlPlaneAccess(List.of(), List.of(), List.of());
 
     /** A load balancer in front of the servers may use this port, which on the nodes belongs to the ingress controller. */
@@ -25,16 +26,28 @@ public record ControlPlaneAccess(List<Integer> ports, List<String> addresses, Li
             Set.of(2379, 2380, 2381, 6444, 9345, 10010, 10248, 10249, 10250, 10256, 10257, 10259);
     private static final Set<Integer> FIXED_UDP_PORTS = Set.of(2380, 8472);
 
+    /** Reserved only for that backend, because users run their own VPN servers on these ports. */
+    private static final Set<Integer> WIREGUARD_PORTS = Set.of(51820, 51821);
+
     public ControlPlaneAccess {
         ports = List.copyOf(ports);
         addresses = List.copyOf(addresses);
         endpoints = List.copyOf(endpoints);
     }
 
+    public ControlPlaneAccess(List<Integer> ports, List<String> addresses, List<InetSocketAddress> endpoints) {
+        this(ports, addresses, endpoints, false);
+    }
+
+    public ControlPlaneAccess withWireGuard() {
+        return new ControlPlaneAccess(ports, addresses, endpoints, true);
+    }
+
     boolean hasPort(String protocol, int port) {
         return protocol.equals("tcp")
                 ? FIXED_TCP_PORTS.contains(port) || ports.contains(port)
-                : protocol.equals("udp") && FIXED_UDP_PORTS.contains(port);
+                : protocol.equals("udp")
+                        && (FIXED_UDP_PORTS.contains(port) || (hasWireGuard && WIREGUARD_PORTS.contains(port)));
     }
 
     /** Adds the addresses and the port of the API servers. */
@@ -53,6 +66,7 @@ public record ControlPlaneAccess(List<Integer> ports, List<String> addresses, Li
                                         .flatMap(List::stream)
                                         .flatMap(endpoint -> endpoint.getAddresses().stream()))
                         .toList(),
-                endpoints);
+                endpoints,
+                hasWireGuard);
     }
 }

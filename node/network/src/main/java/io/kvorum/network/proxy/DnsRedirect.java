@@ -1,5 +1,7 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.UrlHost;
 import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +20,7 @@ public record DnsRedirect(List<String> serviceAddresses, String localAddress, in
     private static final List<String> PROTOCOLS = List.of("tcp", "udp");
 
     public DnsRedirect {
-        serviceAddresses = RuleValues.addresses(serviceAddresses);
+        serviceAddresses = IpFamily.of(localAddress).filter(RuleValues.addresses(serviceAddresses));
     }
 
     /** Returns true if another process, such as NodeLocal DNSCache, has bound port 53 of the server's address. */
@@ -53,7 +55,7 @@ public record DnsRedirect(List<String> serviceAddresses, String localAddress, in
         for (String protocol : PROTOCOLS) {
             chains.put(
                     "dns-" + protocol,
-                    List.of("meta l4proto %s dnat to %s:%d".formatted(protocol, localAddress, PORT)));
+                    List.of("meta l4proto %s dnat to %s:%d".formatted(protocol, UrlHost.of(localAddress), PORT)));
             queries.add(condition
                     + "ip daddr %1$s %2$s dport %3$d %2$s dport set %4$d"
                             .formatted(localAddress, protocol, PORT, localPort));

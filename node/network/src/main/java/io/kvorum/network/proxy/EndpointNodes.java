@@ -33,7 +33,7 @@ final class EndpointNodes {
                 String name = node.getMetadata().getName();
                 kubelets.put(name, kubelet);
                 if (NodeClaims.isServer(node)) {
-                    nodesByAddress.put(kubelet.getAddress().getHostAddress(), name);
+                    NodeClaims.addresses(node).forEach(address -> nodesByAddress.put(address, name));
                 }
             });
         }
@@ -52,14 +52,13 @@ final class EndpointNodes {
                 .map(address -> new InetSocketAddress(InetAddress.ofLiteral(address), port));
     }
 
-    /** The name and the address by which endpoints may refer to a node. Empty until it has an address. */
+    /** The name and the addresses by which endpoints may refer to a node. Empty until it has an address. */
     static List<String> references(@Nullable Node node) {
         return node == null
                 ? List.of()
                 : kubelet(node)
-                        .map(kubelet -> Stream.of(
-                                        node.getMetadata().getName(),
-                                        kubelet.getAddress().getHostAddress())
+                        .map(_ -> Stream.concat(
+                                        Stream.of(node.getMetadata().getName()), NodeClaims.addresses(node).stream())
                                 .distinct()
                                 .toList())
                         .orElse(List.of());

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,6 +87,11 @@ record FailFast(List<String> callers, List<String> unreachable) {
                 .distinct()
                 .sorted()
                 .toList());
+    }
+
+    /** An EndpointSlice from an earlier release can have addresses of the wrong family. */
+    FailFast in(IpFamily family) {
+        return new FailFast(family.filter(callers), family.filter(unreachable));
     }
 
     List<String> chain() {

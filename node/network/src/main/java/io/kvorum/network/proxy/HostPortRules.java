@@ -1,5 +1,7 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.UrlHost;
 import io.kvorum.network.HostPort;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +25,9 @@ final class HostPortRules {
                 .toList();
         SortedMap<String, List<String>> chains = new TreeMap<>();
         if (!rules.isEmpty()) {
-            chains.put("host-ports", rules);
+            chains.put(
+                    "host-ports",
+                    NftTableBuilder.routable(IpFamily.of(ports.getFirst().podAddress()), rules));
             for (String hook : List.of("prerouting", "output")) {
                 chains.put(
                         "host-ports-" + hook, List.of("type nat hook " + hook + " priority -99; policy accept;", JUMP));
@@ -38,9 +42,9 @@ final class HostPortRules {
                 port.hostAddress().map(address -> "ip daddr " + address + " ").orElse("") + port.protocol() + " dport "
                         + port.port();
         return Stream.of(
-                match + " ip saddr 127.0.0.0/8 " + NftTableBuilder.MARK,
+                match + " ip saddr " + IpFamily.of(port.podAddress()).loopbackCidr() + " " + NftTableBuilder.MARK,
                 match + " ip saddr " + port.podAddress() + " " + NftTableBuilder.MARK,
-                match + " dnat to " + port.podAddress() + ":" + port.podPort());
+                match + " dnat to " + UrlHost.of(port.podAddress()) + ":" + port.podPort());
     }
 
     /** Returns the UDP flows that end at the node itself because they began while the rules were missing. */

@@ -1,5 +1,6 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftRuleset.ElementSet;
 import java.util.Collections;
@@ -58,7 +59,16 @@ final class NftScript {
         return ruleset(after).changeFrom(ruleset(before));
     }
 
-    private static NftRuleset ruleset(NftTable table) {
+    /** The kernel routes loopback addresses for node ports; other hosts must not be able to use that. */
+    static List<String> loopbackGuard(IpFamily family) {
+        return List.of(
+                "type filter hook prerouting priority raw; policy accept;",
+                "iifname \"lo\" accept",
+                "ip daddr " + family.loopbackCidr() + " drop",
+                "ip saddr " + family.loopbackCidr() + " drop");
+    }
+
+    static NftRuleset ruleset(NftTable table) {
         SortedMap<String, ElementSet> sets = new TreeMap<>();
         KEYS.forEach((name, key) -> sets.put(name, new ElementSet("type " + key + " : verdict", table.map(name))));
         table.affinitySets()
@@ -95,14 +105,7 @@ final class NftScript {
                         "meta mark and 0x4000 != 0x4000 return",
                         "meta mark set meta mark xor 0x4000",
                         "masquerade fully-random"));
-        // The kernel routes loopback addresses for node ports; other hosts must not be able to use that.
-        chains.put(
-                "loopback",
-                List.of(
-                        "type filter hook prerouting priority raw; policy accept;",
-                        "iifname \"lo\" accept",
-                        "ip daddr 127.0.0.0/8 drop",
-                        "ip saddr 127.0.0.0/8 drop"));
+
         for (String hook : List.of("input", "forward", "output")) {
             chains.put(
                     "refuse-" + hook,

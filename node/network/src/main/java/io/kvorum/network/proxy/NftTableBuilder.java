@@ -1,12 +1,15 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.Sha256;
+import io.kvorum.model.UrlHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Builds the nftables table from Service ports. Names are derived from content, so that an unchanged Service has unchanged
@@ -65,10 +68,11 @@ final class NftTableBuilder {
             FailFast failFast,
             List<String> stalePods) {
         NftTableBuilder builder = new NftTableBuilder(config, scope);
-        builder.chains.put("balancers", scope.chain(BALANCER_PORTS));
-        builder.chains.put("to-node-ports", config.options().nodePortChain(NODE_PORTS));
+        builder.chains.put("balancers", routable(config.family(), scope.chain(config.family(), BALANCER_PORTS)));
+        builder.chains.put(
+                "to-node-ports", routable(config.family(), config.options().nodePortChain(NODE_PORTS)));
         builder.chains.put("refuse-node-ports", config.options().nodePortChain(NODE_PORT_REJECTIONS));
-        builder.chains.put("fail-fast", failFast.chain());
+        builder.chains.put("fail-fast", failFast.in(config.family()).chain());
         builder.chains.put(
                 "stale-pods",
                 List.of(
@@ -76,6 +80,7 @@ final class NftTableBuilder {
                                 ? "return"
                                 : "ct direction original ct original ip daddr { %s } goto refuse"
                                         .formatted(String.join(", ", stalePods))));
+        builder.chains.put("loopback", NftScript.loopbackGuard(config.family()));
         config.clusterDns().get().ifPresent(builder::addDns);
         rules.forEach(builder::add);
         // If two Services claim one external address, the first Service gets the address, and the reject rules of the
@@ -91,6 +96,14 @@ final class NftTableBuilder {
         maps.put(REJECTIONS, builder.rejections);
         maps.put(NODE_PORT_REJECTIONS, builder.nodePortRejections);
         return new NftTable(builder.chains, maps, builder.affinitySets);
+    }
+
+    /** The kernel cannot route ::1 to pods. Refusing such a connection lets a client of localhost try 127.0.0.1 at once. */
+    static List<String> routable(IpFamily family, List<String> rules) {
+        return family == IpFamily.IPV4
+                ? rules
+                : Stream.concat(Stream.of("ip daddr ::1 return"), rules.stream())
+                        .toList();
     }
 
     /** This node serves DNS regardless of the endpoints, so the source address is preserved. */
@@ -222,7 +235,8 @@ final class NftTableBuilder {
             affinitySets.put(affinitySet(name, seconds), seconds);
             lines.add("update @" + affinitySet(name, seconds) + " { ip saddr }");
         });
-        lines.add("meta l4proto " + rule.protocol() + " dnat to " + backend.address() + ":" + backend.port());
+        lines.add(
+                "meta l4proto " + rule.protocol() + " dnat to " + UrlHost.of(backend.address()) + ":" + backend.port());
         chains.put("ep-" + name, lines);
         return name;
     }

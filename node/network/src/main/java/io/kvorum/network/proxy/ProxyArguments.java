@@ -1,5 +1,6 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.argument.ArgumentValues;
 import io.kvorum.model.argument.ComponentArgument;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Declares and parses the keys of {@code --kube-proxy-arg} for {@link ProxyOptions}. Stateless. */
 public final class ProxyArguments {
@@ -25,7 +27,7 @@ public final class ProxyArguments {
                     "list",
                     "CIDRs of the addresses that serve node ports, or primary for the node IP")
             .withComputedDefault("all addresses")
-            .withCheck(ValueCheck.of(text -> networks(text, "127.0.0.1")));
+            .withCheck(ValueCheck.of(text -> networks(text, List.of())));
     private static final ComponentArgument MASQUERADE_ALL = ComponentArgument.of(
                     "masquerade-all", "boolean", "Masquerade connections from pods to cluster IPs too")
             .withDefault(false)
@@ -53,22 +55,25 @@ public final class ProxyArguments {
     private ProxyArguments() {}
 
     /** @param arguments without the values that their checks reject */
-    public static ProxyOptions read(Map<String, String> arguments, String nodeAddress) {
+    public static ProxyOptions read(Map<String, String> arguments, List<String> nodeAddresses) {
         var values = new ArgumentValues("--kube-proxy-arg", arguments);
         return new ProxyOptions(
-                networks(values.text(NODE_PORT_ADDRESSES), nodeAddress),
+                networks(values.text(NODE_PORT_ADDRESSES), nodeAddresses),
                 masqueradesAll(values),
                 scheduler(values),
                 healthAddress(values));
     }
 
-    /** As in kube-proxy, IPv6 ranges do not restrict IPv4 addresses. */
-    private static List<IpNetwork> networks(String list, String nodeAddress) {
+    private static List<IpNetwork> networks(String list, List<String> nodeAddresses) {
         return ArgumentValues.items(list).stream()
-                .map(item -> (item.equals(PRIMARY) ? IpNetwork.address(nodeAddress) : IpNetwork.cidr(item))
+                .flatMap(item -> item.equals(PRIMARY)
+                        ? nodeAddresses.stream()
+                                .map(address ->
+                                        address + "/" + IpFamily.of(address).bits())
+                        : Stream.of(item))
+                .map(item -> IpNetwork.cidr(item)
                         .orElseThrow(() ->
                                 new IllegalArgumentException("\"%s\" is neither a CIDR nor primary".formatted(item))))
-                .filter(IpNetwork::isIpv4)
                 .map(network -> network.subnet(0, network.prefix()))
                 .toList();
     }

@@ -1,11 +1,12 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The settings of the service proxy. Thread-safe.
+ * The settings of the service proxy for one IP family. Thread-safe.
  *
  * @param nodeAddress the address that serves Service health checks
  * @param externalAddresses the node's external addresses; a router may translate them to {@code nodeAddress}
@@ -24,6 +25,11 @@ public record ProxyConfig(
         boolean leadsServices,
         ProxyOptions options) {
     public ProxyConfig {
-        externalAddresses = List.copyOf(externalAddresses);
+        externalAddresses = IpFamily.of(clusterCidr).filter(externalAddresses);
+        options = options.in(IpFamily.of(clusterCidr));
+    }
+
+    IpFamily family() {
+        return IpFamily.of(clusterCidr);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.network.proxy;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Optional;
 /**
  * The settings of the service proxy that {@link ProxyArguments} change. Immutable.
  *
- * @param nodePortNetworks the IPv4 networks in which the node's addresses serve node ports; empty for all addresses
+ * @param nodePortNetworks the networks in which the node's addresses serve node ports; empty for all addresses
  * @param healthAddress empty for no health endpoint
  */
 public record ProxyOptions(
@@ -37,6 +38,17 @@ public record ProxyOptions(
 
     public ProxyOptions {
         nodePortNetworks = List.copyOf(nodePortNetworks);
+    }
+
+    /** As in kube-proxy, the ranges of one family do not restrict the addresses of the other. */
+    ProxyOptions in(IpFamily family) {
+        return new ProxyOptions(
+                nodePortNetworks.stream()
+                        .filter(network -> network.family() == family)
+                        .toList(),
+                masqueradesAll,
+                scheduler,
+                healthAddress);
     }
 
     boolean servesNodePortsOn(String address) {

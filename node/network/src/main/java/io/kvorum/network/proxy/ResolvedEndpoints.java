@@ -63,7 +63,7 @@ final class ResolvedEndpoints implements AutoCloseable {
     static Set<String> resolve(InetSocketAddress endpoint) {
         try {
             return Stream.of(InetAddress.getAllByName(endpoint.getHostString()))
-                    .map(address -> address.getHostAddress() + " . tcp . " + endpoint.getPort())
+                    .map(address -> IpNetwork.of(address).addressText() + " . tcp . " + endpoint.getPort())
                     .collect(Collectors.toSet());
         } catch (UnknownHostException unknown) {
             LOG.atDebug().setCause(unknown).log("failed to resolve a control plane address");

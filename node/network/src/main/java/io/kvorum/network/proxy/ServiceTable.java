@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.objects.ServiceAddresses;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +72,7 @@ final class ServiceTable {
         Map<ObjectKey, List<EndpointSlice>> byService = new TreeMap<>();
         for (EndpointSlice slice : slices) {
             service(slice)
-                    .filter(service -> "IPv4".equals(slice.getAddressType()))
+                    .filter(service -> node.family().toString().equals(slice.getAddressType()))
                     .ifPresent(service -> byService
                             .computeIfAbsent(service, each -> new ArrayList<>())
                             .add(slice));
@@ -80,7 +82,8 @@ final class ServiceTable {
         for (Service service : services.stream().sorted(OLDEST_FIRST).toList()) {
             ObjectKey key = ObjectKey.of(service);
             List<EndpointSlice> own = byService.getOrDefault(key, List.of());
-            Optional<String> address = RuleValues.address(service.getSpec().getClusterIP());
+            Optional<String> address =
+                    addresses(ServiceAddresses.clusterIps(service)).stream().findFirst();
             if (address.isEmpty() || hasAnotherProxy(service)) {
                 continue;
             }
@@ -96,6 +99,10 @@ final class ServiceTable {
         }
         rules.sort(Comparator.comparing(ServicePortRules::name));
         return rules;
+    }
+
+    private List<String> addresses(List<String> texts) {
+        return node.family().filter(RuleValues.addresses(texts));
     }
 
     private static boolean hasAnotherProxy(Service service) {
@@ -141,7 +148,7 @@ final class ServiceTable {
 
     private ServicePortRules.Outside outside(Service service, ServicePort port, List<Backend> backends) {
         ServiceSpec spec = service.getSpec();
-        List<String> balancers = new ArrayList<>(RuleValues.addresses(balancers(service)));
+        List<String> balancers = new ArrayList<>(addresses(balancers(service)));
         if (balancers.stream().anyMatch(node.externalAddresses()::contains)
                 && !balancers.contains(node.nodeAddress())) {
             balancers.add(node.nodeAddress());
@@ -149,14 +156,17 @@ final class ServiceTable {
         List<String> written = spec.getLoadBalancerSourceRanges();
         List<String> ranges = written.stream()
                 .flatMap(text -> RuleValues.network(text).stream())
+                .filter(node.family()::includes)
                 .distinct()
                 .toList();
         // If no source range is valid, disable the load balancer addresses, which would otherwise be open to all
-        // clients. As in kube-proxy, IPv6 ranges do not apply.
-        boolean isClosed = ranges.isEmpty() && written.stream().anyMatch(text -> text == null || !text.contains(":"));
+        // clients. As in kube-proxy, IPv6 ranges alone do not restrict IPv4.
+        boolean isClosed = ranges.isEmpty()
+                && written.stream()
+                        .anyMatch(text -> node.family() == IpFamily.IPV6 || text == null || !text.contains(":"));
         return new ServicePortRules.Outside(
                 Optional.ofNullable(port.getNodePort()).filter(RuleValues::isPort),
-                RuleValues.addresses(spec.getExternalIPs()),
+                addresses(spec.getExternalIPs()),
                 isClosed ? List.of() : balancers,
                 ranges,
                 prefersLocal(service)
@@ -247,8 +257,10 @@ final class ServiceTable {
                 var conditions = endpoint.getConditions();
                 boolean isReady = conditions == null || !Boolean.FALSE.equals(conditions.getReady());
                 boolean serves = conditions != null && Boolean.TRUE.equals(conditions.getServing());
-                Optional<String> address =
-                        endpoint.getAddresses().stream().findFirst().flatMap(RuleValues::address);
+                Optional<String> address = endpoint.getAddresses().stream()
+                        .findFirst()
+                        .flatMap(RuleValues::address)
+                        .filter(node.family()::includes);
                 if (target.isPresent() && address.isPresent() && (isReady || serves)) {
                     (isReady ? ready : ending).add(endpoint);
                     targets.put(

@@ -7,8 +7,8 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.PodState;
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import io.kvorum.network.NftTables;
 import java.time.Duration;
@@ -30,7 +30,7 @@ public final class TrafficGate implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TrafficGate.class);
     private static final String TABLE = "kvorum-startup";
     private static final String REMOVAL = "table ip %1$s\ndelete table ip %1$s\n".formatted(TABLE);
-    private static final Duration NFT_DEADLINE = Duration.ofSeconds(20);
+
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
     /** A tenant can write an EndpointSlice that never agrees. */
     private static final Duration ENDPOINTS_DEADLINE = Duration.ofSeconds(30);
@@ -40,6 +40,7 @@ public final class TrafficGate implements AutoCloseable {
     private final Informer<EndpointSlice> slices;
     private final KubernetesClient client;
     private final String nodeName;
+    private final IpFamily family;
     private final BackgroundTask task = BackgroundTask.named("traffic-gate")
             .every(CHECK_INTERVAL)
             .backoff(CHECK_INTERVAL, Duration.ofSeconds(2))
@@ -50,7 +51,8 @@ public final class TrafficGate implements AutoCloseable {
     private volatile @Nullable Long reportedAtNanos;
 
     /** @param client must be allowed to list this node's pods */
-    public TrafficGate(Informers informers, KubernetesClient client, String nodeName) {
+    public TrafficGate(Informers informers, KubernetesClient client, String nodeName, IpFamily family) {
+        this.family = family;
         this.slices = informers.of(EndpointSlice.class);
         this.client = client;
         this.nodeName = nodeName;
@@ -63,10 +65,10 @@ public final class TrafficGate implements AutoCloseable {
      */
     public void start(int kubeletPort, BooleanSupplier hasReportedPods) {
         this.hasReportedPods = hasReportedPods;
-        isAfterBoot = NftTables.isGone(NftScript.TABLE) || !NftTables.isGone(TABLE);
+        isAfterBoot = NftTables.isGone(family, NftScript.TABLE) || !NftTables.isGone(family, TABLE);
         if (isAfterBoot) {
             try {
-                load(REMOVAL + rules(kubeletPort));
+                NftTables.load(family, REMOVAL + rules(kubeletPort));
             } catch (CommandFailed failure) {
                 LOG.atWarn()
                         .addKeyValue("reason", failure.getMessage())
@@ -84,10 +86,6 @@ public final class TrafficGate implements AutoCloseable {
                 """.formatted(TABLE, NodeProber.DSCP, kubeletPort);
     }
 
-    private static void load(String script) {
-        new Command(List.of("nft", "-f", "-"), script, NFT_DEADLINE).runOrThrow();
-    }
-
     private void openIfCurrent() {
         if (reportedAtNanos == null) {
             if (!hasReportedPods.getAsBoolean()) {
@@ -99,7 +97,7 @@ public final class TrafficGate implements AutoCloseable {
             if (!isReportOlderThan(ENDPOINTS_DEADLINE) && !areCurrent(slices.all(), nodeName, listPods())) {
                 return;
             }
-            load(REMOVAL);
+            NftTables.load(family, REMOVAL);
             LOG.atInfo().log("this node has reported its pods and accepts traffic from other nodes");
         }
         task.cancel();

@@ -1,5 +1,6 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.network.kernel.KernelCallFailed;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.network.kernel.KernelCallFailed;
+import io.kvorum.network.kernel.KernelSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

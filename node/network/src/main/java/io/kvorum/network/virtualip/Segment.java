@@ -1,5 +1,6 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.network.kernel.KernelSocket;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.kvorum.network.overlay;
 
 import io.kvorum.network.Command;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,11 +16,13 @@ final class DeviceRace {
 
     /** @param arguments this node's address and its range of pods */
     public static void main(String[] arguments) throws Exception {
-        var config = new OverlayConfig("a", arguments[0], "10.42.0.0/16", OverlayConfig.Backend.VXLAN);
-        Callable<String> ensure = () -> VxlanDevice.ensure(config, new Uplink("eth0", 1500), arguments[1]);
+        var config = new OverlayConfig(
+                "a", arguments[0], arguments[0], "10.42.0.0/16", OverlayConfig.Backend.VXLAN, Path.of("unused"));
+        Callable<String> ensure =
+                () -> VxlanDevice.ensure(config, new Uplink("eth0", arguments[0], 1500), arguments[1]);
         try (var both = Executors.newFixedThreadPool(2)) {
             for (int round = 0; round < ROUNDS; round++) {
-                Command.of(Duration.ofSeconds(10), "ip", "link", "delete", VxlanDevice.NAME)
+                Command.of(Duration.ofSeconds(10), "ip", "link", "delete", "flannel.1")
                         .run();
                 for (Future<String> each : both.invokeAll(List.of(ensure, ensure))) {
                     each.get();

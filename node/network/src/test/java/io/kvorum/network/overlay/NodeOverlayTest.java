@@ -44,7 +44,7 @@ class NodeOverlayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Backend.class)
+    @EnumSource(names = {"VXLAN", "HOST_GATEWAY"})
     void podsOfTwoNodesReachEachOtherUntilANodeIsRemoved(Backend backend) {
         hosts.drive("a", backend, "192.0.2.10");
         hosts.drive("b", backend, "192.0.2.11");
@@ -126,7 +126,7 @@ class NodeOverlayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Backend.class)
+    @EnumSource(names = {"VXLAN", "HOST_GATEWAY"})
     void anInvalidNodeAffectsOnlyItsOwnRoute(Backend backend) {
         String nodes = String.join(
                 " ",

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,11 +20,13 @@ final class OverlayDriver {
 
     public static void main(String[] arguments) throws IOException {
         var backend = OverlayConfig.Backend.valueOf(arguments[0]);
-        var config = new OverlayConfig(arguments[1], arguments[2], "10.42.0.0/16", backend);
+        var config =
+                new OverlayConfig(arguments[1], arguments[2], arguments[2], "10.42.0.0/16", backend, Path.of("unused"));
         var nodes = new java.util.concurrent.atomic.AtomicReference<List<Node>>(List.of());
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         java.util.function.Consumer<String> annotate = System.out::println;
-        try (var forwarding = new PodForwarding(config.clusterCidr(), PodForwarding.Masquerading.HERE);
+        try (var forwarding =
+                        new PodForwarding(config.clusterCidr(), PodForwarding.Masquerading.HERE, config.guardRules());
                 var overlay = new NodeOverlay(config, nodes::get, annotate, forwarding::setOverlayRules)) {
             forwarding.start();
             overlay.start();
@@ -39,7 +42,7 @@ final class OverlayDriver {
     }
 
     private static Node node(String[] words, OverlayConfig.Backend backend) {
-        var config = new OverlayConfig(words[0], words[2], "10.42.0.0/16", backend);
+        var config = new OverlayConfig(words[0], words[2], words[2], "10.42.0.0/16", backend, Path.of("unused"));
         return new NodeBuilder()
                 .withNewMetadata()
                 .withName(words[0])

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.overlay.OverlayConfig.Backend;
+import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ class PeerRoutesTest {
 
     @Test
     void aNewNodeGetsANeighbourAForwardingEntryAndARoute() {
-        PeerRoutes routes = PeerRoutes.vxlan(peers(), peers(H2));
+        PeerRoutes routes = PeerRoutes.vxlan(peers(), peers(H2), "flannel.1");
 
         assertThat(routes.routeBatch()).isEqualTo("""
                 neigh replace 10.42.1.0 lladdr 02:00:00:00:00:02 dev flannel.1 nud permanent
@@ -35,7 +37,7 @@ class PeerRoutesTest {
 
     @Test
     void aNodeThatMovedKeepsItsRoute() {
-        PeerRoutes routes = PeerRoutes.vxlan(peers(H2), peers(H2_MOVED));
+        PeerRoutes routes = PeerRoutes.vxlan(peers(H2), peers(H2_MOVED), "flannel.1");
 
         assertThat(routes.routeBatch()).doesNotContain("del");
         assertThat(routes.forwardingBatch()).isEqualTo("""
@@ -46,7 +48,7 @@ class PeerRoutesTest {
 
     @Test
     void removedNodeLeavesNoEntries() {
-        PeerRoutes routes = PeerRoutes.vxlan(peers(H2), peers());
+        PeerRoutes routes = PeerRoutes.vxlan(peers(H2), peers(), "flannel.1");
 
         assertThat(routes.routeBatch()).contains("route del 10.42.1.0/24").contains("neigh del 10.42.1.0");
         assertThat(routes.forwardingBatch()).contains("fdb del 02:00:00:00:00:02");
@@ -54,7 +56,8 @@ class PeerRoutesTest {
 
     @Test
     void unchangedPeersCauseNoUpdates() {
-        assertThat(PeerRoutes.vxlan(peers(H2), peers(H2)).isEmpty()).isTrue();
+        assertThat(PeerRoutes.vxlan(peers(H2), peers(H2), "flannel.1").isEmpty())
+                .isTrue();
         assertThat(PeerRoutes.hostGateway(peers(H2), peers(H2), "eth0").isEmpty())
                 .isTrue();
     }
@@ -67,7 +70,8 @@ class PeerRoutesTest {
 
     @Test
     void nodeAnnouncementIsParsedByOtherNodes() {
-        var config = new OverlayConfig("h2", "192.0.2.12", "10.42.0.0/16", Backend.VXLAN);
+        var config =
+                new OverlayConfig("h2", "192.0.2.12", "192.0.2.12", "10.42.0.0/16", Backend.VXLAN, Path.of("unused"));
         Node node = new NodeBuilder()
                 .withNewMetadata()
                 .withName("h2")
@@ -78,8 +82,8 @@ class PeerRoutesTest {
                 .endSpec()
                 .build();
 
-        assertThat(Peer.of(node, Backend.VXLAN)).contains(H2);
-        assertThat(Peer.of(node, Backend.HOST_GATEWAY)).isEmpty();
+        assertThat(Peer.of(node, Backend.VXLAN, IpFamily.IPV4)).contains(H2);
+        assertThat(Peer.of(node, Backend.HOST_GATEWAY, IpFamily.IPV4)).isEmpty();
         assertThat(FlannelAnnotations.patch(FlannelAnnotations.of(config, "02:00:00:00:00:02")))
                 .contains("\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"02:00:00:00:00:02\\\"}\"");
     }
@@ -90,13 +94,13 @@ class PeerRoutesTest {
                 .withNewMetadata()
                 .withName("h2")
                 .addToAnnotations(FlannelAnnotations.BACKEND_TYPE, "host-gw")
-                .addToAnnotations(FlannelAnnotations.PUBLIC_ADDRESS, "192.0.2.12\nroute flush all")
+                .addToAnnotations(FlannelAnnotations.publicAddress(IpFamily.IPV4), "192.0.2.12\nroute flush all")
                 .endMetadata()
                 .withNewSpec()
                 .withPodCIDR("10.42.1.0/24")
                 .endSpec()
                 .build();
 
-        assertThat(Peer.of(node, Backend.HOST_GATEWAY)).isEmpty();
+        assertThat(Peer.of(node, Backend.HOST_GATEWAY, IpFamily.IPV4)).isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NodeWithPod;
 import io.kvorum.network.policy.PolicyPod.PortName;
@@ -60,7 +61,7 @@ class PolicyChangesTest {
             }
         }
         return PolicyTable.of(
-                new PolicyTable.View(policies, Map.of("shop", Map.of()), pods),
+                new PolicyTable.View(IpFamily.IPV4, policies, Map.of("shop", Map.of()), pods),
                 "node",
                 List.of(PolicyTable.REJECT),
                 _ -> {});
@@ -107,7 +108,7 @@ class PolicyChangesTest {
         List<NetworkPolicy> overBudget = new ArrayList<>();
 
         String script = PolicyTable.of(
-                        new PolicyTable.View(policies, Map.of(), pods),
+                        new PolicyTable.View(IpFamily.IPV4, policies, Map.of(), pods),
                         "node",
                         List.of(PolicyTable.REJECT),
                         overBudget::add)

@@ -2,6 +2,7 @@ package io.kvorum.network.policy;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NodeWithPod;
 import java.io.BufferedReader;
@@ -107,7 +108,7 @@ class PolicyFigures {
         for (String address : further) {
             pods.add(new PolicyPod("shop", Map.of("role", "r7"), address, new TreeMap<>(), "other"));
         }
-        return new PolicyTable.View(policies(policies), Map.of("shop", Map.of()), pods);
+        return new PolicyTable.View(IpFamily.IPV4, policies(policies), Map.of("shop", Map.of()), pods);
     }
 
     private static Process java(NodeWithPod hosts, String where, Class<?> program) {

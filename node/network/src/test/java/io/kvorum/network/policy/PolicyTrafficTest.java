@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.NodeWithPod;
 import io.kvorum.network.policy.PolicyPod.PortName;
 import java.util.Arrays;
@@ -96,7 +97,7 @@ class PolicyTrafficTest {
         hosts.load(
                 "node",
                 PolicyTable.of(
-                                new PolicyTable.View(policies, NAMESPACES, PODS),
+                                new PolicyTable.View(IpFamily.IPV4, policies, NAMESPACES, PODS),
                                 "node",
                                 List.of(PolicyTable.LOG, PolicyTable.REJECT),
                                 _ -> {})

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.LocalPods;
 import io.kvorum.network.policy.StartingPods.Starting;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class StartingPodsTest {
     private final StartingPods starting = new StartingPods();
 
-    private final LocalPods local = new LocalPods();
+    private final LocalPods local = new LocalPods(List.of(IpFamily.IPV4));
 
     private static Pod pod(String uid, String phase, String address) {
         return new PodBuilder()
@@ -38,7 +39,7 @@ class StartingPodsTest {
     }
 
     private List<String> addresses(Pod... listed) {
-        return StartingPods.merge(List.of(listed), starting.all(), local::find).stream()
+        return StartingPods.merge(IpFamily.IPV4, List.of(listed), starting.all(), local::find).stream()
                 .map(PolicyPod::address)
                 .toList();
     }
@@ -96,7 +97,9 @@ class StartingPodsTest {
     @Test
     void podIsAwaitedOnceAPolicySelectsIt() {
         Pod pod = pod("a", "Running", "10.42.0.5");
-        starting.add("a", PolicyPod.of(pod).orElseThrow(), false).inForce().countDown();
+        starting.add("a", PolicyPod.of(pod, IpFamily.IPV4).orElseThrow(), false)
+                .inForce()
+                .countDown();
 
         assertThat(add(pod, "10.42.0.5").inForce().getCount()).isEqualTo(1);
     }
@@ -118,7 +121,7 @@ class StartingPodsTest {
     }
 
     private List<String> holders(Pod... listed) {
-        return StartingPods.merge(List.of(listed), starting.all(), local::find).stream()
+        return StartingPods.merge(IpFamily.IPV4, List.of(listed), starting.all(), local::find).stream()
                 .map(pod -> pod.labels().get("app") + " " + pod.address())
                 .toList();
     }

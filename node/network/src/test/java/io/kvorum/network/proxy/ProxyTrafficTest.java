@@ -182,7 +182,7 @@ class ProxyTrafficTest {
                 ControlPlaneAccess.NONE,
                 () -> Optional.of(new DnsRedirect(List.of(DNS), LOCAL, 253)),
                 proxiesServices,
-                ProxyArguments.read(arguments, NodeWithPod.NODE));
+                ProxyArguments.read(arguments, List.of(NodeWithPod.NODE)));
         var web = new ServicePortRules(
                 "default/web:80/tcp",
                 "tcp",

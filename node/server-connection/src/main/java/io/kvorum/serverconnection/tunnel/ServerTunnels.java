@@ -36,6 +36,7 @@ public final class ServerTunnels implements AutoCloseable {
     private final InetSocketAddress kubelet;
     private final RandomGenerator random;
     private final Map<ServerAddress, Link> links = new HashMap<>();
+    private Set<ServerAddress> wanted = Set.of();
     private boolean isClosed;
 
     /**
@@ -54,14 +55,8 @@ public final class ServerTunnels implements AutoCloseable {
         if (isClosed || servers.isEmpty()) {
             return;
         }
-        var wanted = new TreeSet<>(servers);
-        links.entrySet().removeIf(known -> {
-            if (wanted.contains(known.getKey())) {
-                return false;
-            }
-            known.getValue().close();
-            return true;
-        });
+        wanted = new TreeSet<>(servers);
+        closeUnlisted();
         for (ServerAddress server : wanted) {
             links.computeIfAbsent(server, absent -> {
                 var link = new Link(server);
@@ -69,6 +64,18 @@ public final class ServerTunnels implements AutoCloseable {
                 return link;
             });
         }
+    }
+
+    /** Keeps the first address, which is the configured one, while no listed server is connected. Those may be unreachable behind NAT. */
+    private synchronized void closeUnlisted() {
+        boolean isReplaced = links.values().stream().anyMatch(link -> link.isConnected && wanted.contains(link.server));
+        links.values().removeIf(link -> {
+            boolean isObsolete = !wanted.contains(link.server) && (isReplaced || !link.isFirst);
+            if (isObsolete) {
+                link.close();
+            }
+            return isObsolete;
+        });
     }
 
     private Socket dial(String protocol, String address) throws IOException {
@@ -97,7 +104,9 @@ public final class ServerTunnels implements AutoCloseable {
     private final class Link {
         private final ServerAddress server;
         private final BackgroundTask task;
+        private final boolean isFirst = links.isEmpty();
         private @Nullable Tunnel tunnel;
+        private volatile boolean isConnected;
 
         Link(ServerAddress server) {
             this.server = server;
@@ -117,12 +126,16 @@ public final class ServerTunnels implements AutoCloseable {
                         random);
                 if (take(fresh)) {
                     LOG.atInfo().addKeyValue("server", server).log("opened a tunnel to a server");
+                    isConnected = true;
+                    closeUnlisted();
                     task.progressed();
                     task.idle(() -> {
                         fresh.serve();
                         return fresh;
                     });
                 }
+            } finally {
+                isConnected = false;
             }
         }
 

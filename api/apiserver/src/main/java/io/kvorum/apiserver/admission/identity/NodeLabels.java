@@ -35,8 +35,9 @@ public final class NodeLabels {
         return !isKubernetes || OWN.contains(key) || OWN_PREFIXES.stream().anyMatch(key::startsWith);
     }
 
-    static boolean isServer(JsonNode node) {
-        return Tree.has(node, "metadata", "labels", "node-role.kubernetes.io/control-plane");
+    public static boolean isServer(JsonNode node) {
+        return Tree.has(node, "metadata", "labels", "node-role.kubernetes.io/control-plane")
+                || Tree.has(node, "metadata", "labels", "node-role.kubernetes.io/etcd");
     }
 
     /** Returns true for a server, and for an agent that an administrator trusts with cluster-wide credentials. */

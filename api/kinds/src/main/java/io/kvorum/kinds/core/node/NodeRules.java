@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.validation.ValidationErrors;
 import io.kvorum.kinds.core.JsonText;
 import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.model.IpNetwork;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -83,6 +84,7 @@ final class NodeRules implements KindRules {
         Field old = Field.root(before, problems).get("spec");
         for (String name : List.of("podCIDRs", "providerID")) {
             if (!old.get(name).isEmpty()
+                    && !(name.equals("podCIDRs") && addsFamily(object, before))
                     && !spec.get(name).value().equals(old.get(name).value())) {
                 spec.get(name)
                         .forbidden("node updates may not change %s except from \"\" to valid"
@@ -111,5 +113,12 @@ final class NodeRules implements KindRules {
         if (!Tree.text(object, "spec", "externalID").isEmpty()) {
             warnings.add("spec.externalID: this field is deprecated, and is unused by Kubernetes");
         }
+    }
+
+    /** Unlike upstream, lets a Node get a pod CIDR of the second IP family, if the same update names it in an annotation. */
+    private static boolean addsFamily(ObjectNode object, ObjectNode before) {
+        List<String> extended = new ArrayList<>(Tree.texts(Tree.at(before, "spec"), "podCIDRs"));
+        extended.add(Tree.text(object, "metadata", "annotations", "kvorum.io/added-pod-cidr"));
+        return extended.equals(Tree.texts(Tree.at(object, "spec"), "podCIDRs"));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.check;
 
+import io.kvorum.model.IpNetwork;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.NodeFacts;
 import io.kvorum.status.doctor.facts.ServerProfile;
@@ -73,7 +74,7 @@ final class CertificateCheck {
 
     private static String canonical(String address) {
         try {
-            return InetAddress.ofLiteral(address).getHostAddress();
+            return IpNetwork.canonical(InetAddress.ofLiteral(address).getHostAddress());
         } catch (IllegalArgumentException e) {
             return address.toLowerCase(Locale.ROOT);
         }

@@ -1,10 +1,13 @@
 package io.kvorum.status.doctor.check;
 
+import io.kvorum.model.UrlHost;
 import io.kvorum.status.doctor.facts.Facts;
 import io.kvorum.status.doctor.facts.LocalNode;
 import io.kvorum.status.doctor.facts.Peer;
+import io.kvorum.status.doctor.facts.ServerProfile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -72,15 +75,20 @@ public final class Checks {
     private List<CheckResult> ofServer(LocalNode.Server server, List<String> addresses) {
         return List.of(
                 notingUnreachableServers(CertificateCheck.judge(
-                        reachable(facts.certificateNames()), facts.profiles(), facts.nodes(), addresses)),
+                        without(reachable(facts.certificateNames()), "witness", ServerProfile.WITHOUT_API),
+                        facts.profiles(),
+                        facts.nodes(),
+                        addresses)),
                 notingUnreachableServers(FlagCheck.judge(reachable(facts.profiles()))),
                 MemberChecks.withoutNode(local.name(), facts.members(), facts.nodes(), facts.profiles(), facts.peers())
                         .with(MemberChecks.withoutMember(facts, names(Peer::respondsToNothing))),
                 MemberChecks.count(
                         facts.members(),
                         "https://%s:%d"
-                                .formatted(local.host().address(), server.url().getPort())),
-                notingUnreachableServers(HostChecks.snapshots(reachable(facts.hosts()))),
+                                .formatted(
+                                        UrlHost.of(local.host().address()),
+                                        server.url().getPort())),
+                notingUnreachableServers(HostChecks.snapshots(without(reachable(facts.hosts()), "witness"))),
                 BackupCheck.judge(local.name(), facts.status()),
                 WebhookCheck.judge(local.name(), facts.webhooks()),
                 PlacementCheck.judge(local.name(), facts.placement(), facts.nodeList()),
@@ -95,10 +103,34 @@ public final class Checks {
         List<Peer> peers = facts.peers().stream()
                 .filter(peer -> !omitted.contains(peer.name()))
                 .toList();
-        CheckResult result = check.apply(new NetworkChecks(local.name(), peers, missingPeers()));
+        CheckResult result = check.apply(new NetworkChecks(local.name(), peers, missingPeers(), backends()));
         return result.status() == CheckResult.Status.NOT_APPLICABLE && !omitted.isEmpty()
                 ? CheckResult.notApplicable(result.check(), "no other node is reachable")
                 : result.without(omitted);
+    }
+
+    /** Omits the servers that have one of these flags. */
+    private <T> SortedMap<String, T> without(SortedMap<String, T> byNode, String... flags) {
+        TreeMap<String, T> rest = new TreeMap<>(byNode);
+        facts.profiles()
+                .forEach((node, profile) -> profile.known()
+                        .filter(known ->
+                                Stream.of(flags).anyMatch(flag -> known.flags().containsKey(flag)))
+                        .ifPresent(_ -> rest.remove(node)));
+        return rest;
+    }
+
+    private Map<String, String> backends() {
+        Map<String, String> backends = new TreeMap<>();
+        facts.nodeList().known().stream()
+                .flatMap(list -> list.path("items").valueStream())
+                .map(node -> node.path("metadata"))
+                .forEach(node -> backends.put(
+                        node.path("name").asString(""),
+                        node.path("annotations")
+                                .path("flannel.alpha.coreos.com/backend-type")
+                                .asString("")));
+        return backends;
     }
 
     private <T> SortedMap<String, T> reachable(SortedMap<String, T> byNode) {

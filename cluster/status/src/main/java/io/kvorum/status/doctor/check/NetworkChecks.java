@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.check;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.status.doctor.check.Finding.Severity;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
@@ -25,8 +26,12 @@ final class NetworkChecks {
     private final List<Peer> peers;
     private final String missingPeers;
 
+    /** The flannel backend of each node. */
+    private final Map<String, String> backends;
+
     /** @param missingPeers the reason why there may be more nodes than these; empty if the list is complete */
-    NetworkChecks(String self, List<Peer> peers, String missingPeers) {
+    NetworkChecks(String self, List<Peer> peers, String missingPeers, Map<String, String> backends) {
+        this.backends = Map.copyOf(backends);
         this.self = self;
         this.peers = List.copyOf(peers);
         this.missingPeers = missingPeers;
@@ -70,14 +75,30 @@ final class NetworkChecks {
     }
 
     private void vxlan(ResultBuilder result, Peer peer) {
-        Fact<Boolean> vxlan = peer.vxlan();
-        if (vxlan != null && !result.require("VXLAN to " + peer.name(), vxlan).orElse(true)) {
+        String own = backends.getOrDefault(self, "");
+        String theirs = backends.getOrDefault(peer.name(), "");
+        boolean isWireGuard = own.equals("wireguard");
+        if (!own.isEmpty() && !theirs.isEmpty() && !own.equals(theirs)) {
             result.add(new Finding(
                     Severity.ERROR,
-                    "UDP port %d is blocked between %s and %s".formatted(VXLAN_PORT, self, describe(peer)),
-                    "The node responds directly, but not through VXLAN, so pods on the two nodes cannot reach each other. Open the port on both.",
+                    "%s and %s use different pod network backends".formatted(self, peer.name()),
+                    "Pods on the two nodes cannot reach each other. Set the same --flannel-backend on all servers, then restart the servers and then the agents.",
                     peer.name(),
-                    FixCommands.openPort(VXLAN_PORT, "udp")));
+                    "systemctl restart " + (peer.isServer() ? "k3s" : "k3s-agent")));
+            return;
+        }
+        String tunnel = isWireGuard ? "WireGuard" : "VXLAN";
+        int port = isWireGuard ? IpFamily.of(peer.address()).select(51820, 51821) : VXLAN_PORT;
+        Fact<Boolean> vxlan = peer.vxlan();
+        if (vxlan != null
+                && !result.require(tunnel + " to " + peer.name(), vxlan).orElse(true)) {
+            result.add(new Finding(
+                    Severity.ERROR,
+                    "UDP port %d is blocked between %s and %s".formatted(port, self, describe(peer)),
+                    "The node responds directly, but not through " + tunnel
+                            + ", so pods on the two nodes cannot reach each other. Open the port on both.",
+                    peer.name(),
+                    FixCommands.openPort(port, "udp")));
         }
     }
 

@@ -18,6 +18,8 @@ public record ServerProfile(
         List<String> ownAddresses,
         SortedMap<String, String> clusterAddresses,
         SortedMap<String, String> flags) {
+    public static final String WITHOUT_API = "disable-apiserver";
+
     public ServerProfile {
         ownAddresses = List.copyOf(ownAddresses);
         clusterAddresses = Collections.unmodifiableSortedMap(new TreeMap<>(clusterAddresses));

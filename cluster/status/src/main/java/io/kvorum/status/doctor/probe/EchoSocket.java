@@ -2,54 +2,75 @@ package io.kvorum.status.doctor.probe;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.linux.Libc;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A raw socket that sends unfragmented ICMP echo requests to one IPv4 address. Java has no API for that. Used by one thread. */
+/** A raw socket that sends unfragmented ICMP echo requests to one address. Java has no API for that. Used by one thread. */
 final class EchoSocket implements AutoCloseable {
-    private static final int AF_INET = 2;
+    /** The constants of an IP family. */
+    private record Protocol(
+            int domain,
+            int icmp,
+            int optionLevel,
+            int mtuDiscoverOption,
+            int headerBytes,
+            int echoRequest,
+            int echoReply) {}
+
+    private static final Protocol IPV4 = new Protocol(2, 1, 0, 10, 20, 8, 0);
+    private static final Protocol IPV6 = new Protocol(10, 58, 41, 23, 40, 128, 129);
+    private static final int IPV6_DONTFRAG = 62;
     private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
-    private static final int IPPROTO_ICMP = 1;
-    private static final int IP_MTU_DISCOVER = 10;
+
     /** Forbids fragmentation, and ignores the path MTU that the kernel has learned. */
     private static final int IP_PMTUDISC_PROBE = 3;
 
-    private static final int IP_HEADER_BYTES = 20;
     private static final int ICMP_HEADER_BYTES = 8;
-    private static final byte ECHO_REQUEST = 8;
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
     private final int descriptor;
+    private final Protocol protocol;
     private final short identifier = (short) ProcessHandle.current().pid();
 
-    private EchoSocket(int descriptor) {
+    private EchoSocket(int descriptor, Protocol protocol) {
+        this.protocol = protocol;
         this.descriptor = descriptor;
     }
 
-    static EchoSocket connect(Inet4Address peer) throws IOException {
+    static EchoSocket connect(InetAddress peer) throws IOException {
+        IpFamily family = IpNetwork.of(peer).family();
+        Protocol protocol = family.select(IPV4, IPV6);
         int descriptor = (int) Libc.SOCKET
-                .call(AF_INET, SOCK_RAW_NONBLOCK_CLOEXEC, IPPROTO_ICMP)
+                .call(protocol.domain(), SOCK_RAW_NONBLOCK_CLOEXEC, protocol.icmp())
                 .value();
         if (descriptor < 0) {
             throw new IOException("cannot open an ICMP socket; run this as root");
         }
-        var socket = new EchoSocket(descriptor);
-        byte[] address = ByteBuffer.allocate(16)
+        var socket = new EchoSocket(descriptor, protocol);
+        byte[] address = ByteBuffer.allocate(28)
                 .order(ByteOrder.nativeOrder())
-                .putShort((short) AF_INET)
-                .putShort((short) 0)
-                .put(peer.getAddress())
+                .putShort((short) protocol.domain())
+                .put(family.select(4, 8), peer.getAddress())
                 .array();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment probe = arena.allocateFrom(JAVA_INT, IP_PMTUDISC_PROBE);
-            if (Libc.SETSOCKOPT.call(descriptor, 0, IP_MTU_DISCOVER, probe, 4).failed()
+            if (family == IpFamily.IPV6) {
+                Libc.SETSOCKOPT.call(
+                        descriptor, protocol.optionLevel(), IPV6_DONTFRAG, arena.allocateFrom(JAVA_INT, 1), 4);
+            }
+            if (Libc.SETSOCKOPT
+                            .call(descriptor, protocol.optionLevel(), protocol.mtuDiscoverOption(), probe, 4)
+                            .failed()
                     || Libc.CONNECT.call(descriptor, address, address.length).failed()) {
                 socket.close();
                 throw new IOException("no route to " + peer.getHostAddress());
@@ -69,7 +90,7 @@ final class EchoSocket implements AutoCloseable {
                 boolean isOver = System.nanoTime() - end > 0;
                 long length =
                         Libc.READ.call(descriptor, reply, reply.byteSize()).value();
-                if (length >= IP_HEADER_BYTES + ICMP_HEADER_BYTES && isReply(reply.asByteBuffer(), packetBytes)) {
+                if (length >= ICMP_HEADER_BYTES && isReply(reply.asByteBuffer(), packetBytes)) {
                     return true;
                 }
                 if (isOver) {
@@ -84,12 +105,12 @@ final class EchoSocket implements AutoCloseable {
     }
 
     private byte[] request(int packetBytes) {
-        int sum = (ECHO_REQUEST << 8) + Short.toUnsignedInt(identifier) + packetBytes;
+        int sum = (protocol.echoRequest() << 8) + Short.toUnsignedInt(identifier) + packetBytes;
         while (sum > 0xffff) {
             sum = (sum & 0xffff) + (sum >> 16);
         }
-        return ByteBuffer.allocate(packetBytes - IP_HEADER_BYTES)
-                .put(ECHO_REQUEST)
+        return ByteBuffer.allocate(packetBytes - protocol.headerBytes())
+                .put((byte) protocol.echoRequest())
                 .put((byte) 0)
                 .putShort((short) ~sum)
                 .putShort(identifier)
@@ -98,8 +119,9 @@ final class EchoSocket implements AutoCloseable {
     }
 
     private boolean isReply(ByteBuffer packet, int packetBytes) {
-        int icmp = (packet.get(0) & 0xf) * 4;
-        return packet.get(icmp) == 0
+        int icmp = protocol.equals(IPV4) ? (packet.get(0) & 0xf) * 4 : 0; // An IPv6 socket omits the IP header.
+
+        return packet.get(icmp) == (byte) protocol.echoReply()
                 && packet.getShort(icmp + 4) == identifier
                 && packet.getShort(icmp + 6) == (short) packetBytes;
     }

@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.IpNetwork;
 import io.kvorum.status.doctor.facts.NodeFacts;
 import java.net.InetAddress;
 import java.util.List;
@@ -28,12 +29,13 @@ final class NodeListReader {
                 .map(each -> literal(each.path("address").asString("")))
                 .findFirst()
                 .orElse("");
-        boolean usesVxlan = annotations
+        boolean usesTunnel = annotations
                 .path("flannel.alpha.coreos.com/backend-type")
                 .asString("")
-                .equals("vxlan");
-        String podNetwork =
-                literal(node.path("spec").path("podCIDR").asString("").replaceFirst("/.*", ""));
+                .matches("vxlan|wireguard");
+        String podNetwork = IpNetwork.cidr(node.at("/spec/podCIDR").asString(""))
+                .map(cidr -> cidr.addressAt(0))
+                .orElse("");
         List<String> conditions = node.path("status")
                 .path("conditions")
                 .valueStream()
@@ -43,7 +45,7 @@ final class NodeListReader {
         return new NodeFacts(
                 node.path("metadata").path("name").asString(""),
                 address,
-                usesVxlan ? podNetwork : "",
+                usesTunnel ? podNetwork : "",
                 joinHost(annotations),
                 conditions);
     }
@@ -56,7 +58,7 @@ final class NodeListReader {
 
     private static String literal(String address) {
         try {
-            return InetAddress.ofLiteral(address).getHostAddress();
+            return IpNetwork.of(InetAddress.ofLiteral(address)).addressText();
         } catch (IllegalArgumentException e) {
             return "";
         }

@@ -1,14 +1,13 @@
 package io.kvorum.status.doctor.probe;
 
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.function.IntPredicate;
 
 /** Finds the largest packet that reaches another node. Stateless. */
 final class PathMtu {
-    /** Every IPv4 link carries packets of this size. */
+    /** Every link carries packets of this size. */
     private static final int SMALLEST_BYTES = 68;
 
     private static final int LARGEST_BYTES = 65535;
@@ -21,10 +20,8 @@ final class PathMtu {
     private PathMtu() {}
 
     static int measure(String address, int localMtuBytes) throws IOException {
-        if (!(InetAddress.ofLiteral(address) instanceof Inet4Address peer)) {
-            throw new IOException("the path MTU is measured only for IPv4");
-        }
-        try (EchoSocket socket = EchoSocket.connect(peer)) {
+
+        try (EchoSocket socket = EchoSocket.connect(InetAddress.ofLiteral(address))) {
             if (!arrives(socket, SMALLEST_BYTES, LONGEST_WAIT)) {
                 throw new IOException("no response to ICMP echo requests");
             }
@@ -32,6 +29,12 @@ final class PathMtu {
             socket.isAnswered(SMALLEST_BYTES + 1, LONGEST_WAIT);
             Duration wait = SHORTEST_WAIT.plusNanos(2 * (System.nanoTime() - begun));
             return largest(Math.min(localMtuBytes, LARGEST_BYTES), bytes -> arrives(socket, bytes, wait));
+        }
+    }
+
+    static boolean responds(String address) throws IOException {
+        try (EchoSocket socket = EchoSocket.connect(InetAddress.ofLiteral(address))) {
+            return arrives(socket, SMALLEST_BYTES, LONGEST_WAIT);
         }
     }
 

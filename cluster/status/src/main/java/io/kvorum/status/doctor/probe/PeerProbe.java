@@ -1,16 +1,14 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.status.doctor.facts.Peer;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -23,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class PeerProbe {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(4);
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final String VXLAN_DEVICE = "flannel.1";
 
     private final String localAddress;
     private final ClusterClient servers;
@@ -93,12 +90,15 @@ final class PeerProbe {
      * no packet if there is no route, because the packet would leave the cluster.
      */
     private static boolean respondsThroughVxlan(String address) throws IOException {
-        int destination = ByteBuffer.wrap(InetAddress.ofLiteral(address).getAddress())
-                .order(ByteOrder.nativeOrder())
-                .getInt();
-        String route = "%s\t%08X\t".formatted(VXLAN_DEVICE, destination);
-        if (Files.readAllLines(Path.of("/proc/net/route")).stream().noneMatch(line -> line.startsWith(route))) {
-            throw new IOException("this host has no route to its pods through " + VXLAN_DEVICE);
+        try (var route = new DatagramSocket()) {
+            route.connect(new InetSocketAddress(address, Peer.KUBELET_PORT));
+            NetworkInterface device = NetworkInterface.getByInetAddress(route.getLocalAddress());
+            if (device == null || !device.getName().startsWith("flannel")) {
+                throw new IOException("this host has no route to its pods through a tunnel");
+            }
+        }
+        if (IpFamily.IPV6.includes(address)) {
+            return PathMtu.responds(address); // The address is an anycast address too, which may ignore TCP.
         }
         return connect(address, Peer.KUBELET_PORT) != Peer.PortState.NO_RESPONSE;
     }

@@ -82,12 +82,14 @@ class NetworkChecksTest {
     @Test
     void unknownNodeListIsNotASingleNodeCluster() {
         assertThat(checks().ports().status()).isEqualTo(Status.NOT_APPLICABLE);
-        assertThat(new NetworkChecks("a", List.of(), "no response").ports().status())
+        assertThat(new NetworkChecks("a", List.of(), "no response", Map.of())
+                        .ports()
+                        .status())
                 .isEqualTo(Status.SKIPPED);
     }
 
     private static NetworkChecks checks(Peer... peers) {
-        return new NetworkChecks("a", List.of(peers), "");
+        return new NetworkChecks("a", List.of(peers), "", Map.of());
     }
 
     private static Peer withClock(String name, long aheadMillis, long errorMillis) {

@@ -13,6 +13,7 @@ import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.pod.state.ObservedContainer;
 import io.kvorum.kubelet.pod.state.ObservedSandbox;
 import io.kvorum.kubelet.pod.state.PodObservation;
+import io.kvorum.model.IpFamily;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -37,10 +38,12 @@ public final class RuntimeObserver {
     private static final int LONGEST_LOG_EXTRACT_BYTES = 2048;
 
     private final CriClient cri;
+    private final IpFamily primary;
     /** Caches exited containers, which no longer change, until they are removed. */
     private final Map<String, ObservedContainer> ended = new ConcurrentHashMap<>();
 
-    public RuntimeObserver(CriClient cri) {
+    public RuntimeObserver(CriClient cri, IpFamily primary) {
+        this.primary = primary;
         this.cri = cri;
     }
 
@@ -82,7 +85,7 @@ public final class RuntimeObserver {
             }
             network.getAdditionalIpsList().forEach(more -> addresses.add(more.getIp()));
         });
-        return addresses;
+        return primary.sortFirst(addresses);
     }
 
     private Optional<ObservedContainer> observe(Container container) {

@@ -45,7 +45,7 @@ public final class PodStatusGenerator {
     }
 
     /** The facts about the node that a pod's status reports. */
-    public record Host(String address, BooleanSupplier supportsRecursiveReadOnly) {}
+    public record Host(List<String> addresses, BooleanSupplier supportsRecursiveReadOnly) {}
 
     public PodStatusGenerator(PodPlan.Situation situation, Host host, Optional<Ending> ending) {
         this.situation = situation;
@@ -69,8 +69,8 @@ public final class PodStatusGenerator {
                 .withPhase(phase.text())
                 .withStartTime(
                         requireNonNullElse(before.getStartTime(), ContainerStatusGenerator.text(situation.now())))
-                .withHostIP(host.address())
-                .withHostIPs(new HostIP(host.address()))
+                .withHostIP(host.addresses().getFirst())
+                .withHostIPs(host.addresses().stream().map(HostIP::new).toList())
                 .withQosClass(QosClass.of(pod).text())
                 .withInitContainerStatuses(view.initContainers(before))
                 .withContainerStatuses(view.containers(before))
@@ -129,7 +129,7 @@ public final class PodStatusGenerator {
 
     private List<String> addresses(PodStatus before, PodPhase phase) {
         if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
-            return situation.observed().sandboxes().isEmpty() ? List.of() : List.of(host.address());
+            return situation.observed().sandboxes().isEmpty() ? List.of() : host.addresses();
         }
         List<String> current = situation.observed().currentSandbox().stream()
                 .flatMap(sandbox -> sandbox.addresses().stream())

@@ -51,7 +51,7 @@ public final class ProxyMetricsListener implements AutoCloseable {
     }
 
     private String metrics() {
-        SortedMap<String, String> family = new TreeMap<>(Map.of("ip_family", ProxyMeters.IP_FAMILY));
+        SortedMap<String, String> family = new TreeMap<>(Map.of("ip_family", meters.family()));
         MetricsText text = new MetricsText()
                 .add("kubeproxy_sync_proxy_rules_duration_seconds", meters.syncs())
                 .add("kubeproxy_network_programming_duration_seconds", meters.programming())

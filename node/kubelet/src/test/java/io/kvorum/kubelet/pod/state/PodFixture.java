@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class PodFixture {
     public static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
-    public static final PodStatusGenerator.Host HOST = new PodStatusGenerator.Host("10.0.0.1", () -> false);
+    public static final PodStatusGenerator.Host HOST = new PodStatusGenerator.Host(List.of("10.0.0.1"), () -> false);
 
     private final List<Container> inits = new ArrayList<>();
     private final List<Container> mains = new ArrayList<>();

@@ -21,7 +21,7 @@ class KubeletMetricsTest {
     private static final PodRef POD = new PodRef("default", "web", "u1");
     private static final KubeletConfig.Identity NODE = new KubeletConfig.Identity(
             "h1",
-            "10.0.0.1",
+            List.of("10.0.0.1"),
             List.of(),
             "v1.36.0",
             "",

@@ -1,15 +1,15 @@
-package io.kvorum.network.virtualip;
+package io.kvorum.network.kernel;
 
 import io.kvorum.model.EnvironmentFailed;
 
-/** The kernel rejected an operation on a virtual IP address. */
-final class KernelCallFailed extends EnvironmentFailed {
+/** The kernel rejected an operation on a socket. */
+public final class KernelCallFailed extends EnvironmentFailed {
     private static final int EPERM = 1;
     private static final int ENODEV = 19;
     private static final int ENETDOWN = 100;
 
     /** @param errno as in errno.h */
-    KernelCallFailed(String attempt, int errno) {
+    public KernelCallFailed(String attempt, int errno) {
         super("%s failed: %s".formatted(attempt, reason(errno)));
     }
 

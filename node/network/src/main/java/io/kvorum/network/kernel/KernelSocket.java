@@ -1,4 +1,4 @@
-package io.kvorum.network.virtualip;
+package io.kvorum.network.kernel;
 
 import io.kvorum.model.linux.Libc;
 import java.lang.foreign.Arena;
@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A non-blocking Linux socket of an address family that Java does not support. Not thread-safe. */
-final class KernelSocket implements AutoCloseable {
+public final class KernelSocket implements AutoCloseable {
     private static final int AF_NETLINK = 16;
     private static final int AF_PACKET = 17;
     private static final int SOCK_RAW = 3;
@@ -25,15 +25,19 @@ final class KernelSocket implements AutoCloseable {
 
     private final int descriptor;
 
-    private KernelSocket(int family) {
+    private KernelSocket(int family, int protocol) {
         // Protocol 0 is NETLINK_ROUTE for netlink; for a packet socket it disables receiving until it is bound.
-        descriptor = (int)
-                check(Libc.SOCKET.call(family, SOCK_RAW | SOCK_CLOEXEC, 0), "opening a socket of family " + family);
+        descriptor = (int) check(
+                Libc.SOCKET.call(family, SOCK_RAW | SOCK_CLOEXEC, protocol), "opening a socket of family " + family);
     }
 
     /** A NETLINK_ROUTE socket, for interface addresses. */
-    static KernelSocket forAddresses() {
-        return new KernelSocket(AF_NETLINK);
+    public static KernelSocket forAddresses() {
+        return forNetlink(0);
+    }
+
+    static KernelSocket forNetlink(int protocol) {
+        return new KernelSocket(AF_NETLINK, protocol);
     }
 
     /**
@@ -42,8 +46,8 @@ final class KernelSocket implements AutoCloseable {
      * @param address a {@code sockaddr_ll} with the interface and the EtherType
      * @param filter a classic BPF program that selects the frames to receive; empty for all
      */
-    static KernelSocket forFrames(byte[] address, byte[] filter) {
-        var socket = new KernelSocket(AF_PACKET);
+    public static KernelSocket forFrames(byte[] address, byte[] filter) {
+        var socket = new KernelSocket(AF_PACKET, 0);
         try {
             if (filter.length > 0) {
                 socket.attach(filter);
@@ -68,12 +72,12 @@ final class KernelSocket implements AutoCloseable {
     }
 
     /** @param attempt describes the operation in error messages */
-    void send(byte[] message, String attempt) {
+    public void send(byte[] message, String attempt) {
         check(trySend(message), attempt);
     }
 
     /** Drops the frame if the interface's queue is full. */
-    void sendFrame(byte[] frame) {
+    public void sendFrame(byte[] frame) {
         Libc.Result result = trySend(frame);
         if (result.errno() != EAGAIN && result.errno() != ENOBUFS) {
             check(result, "sending an Ethernet frame");
@@ -85,7 +89,7 @@ final class KernelSocket implements AutoCloseable {
     }
 
     /** Returns the frames that have arrived, without blocking. */
-    List<byte[]> receiveFrames(int limit) {
+    public List<byte[]> receiveFrames(int limit) {
         List<byte[]> frames = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(LONGEST_FRAME_BYTES);
@@ -102,7 +106,7 @@ final class KernelSocket implements AutoCloseable {
     }
 
     /** Also returns after a signal or a socket error, which the next read reports. */
-    void awaitReadable(long timeoutMillis) {
+    public void awaitReadable(long timeoutMillis) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment request = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor, 0); // struct pollfd
             request.set(ValueLayout.JAVA_SHORT, Integer.BYTES, POLLIN);
@@ -111,7 +115,7 @@ final class KernelSocket implements AutoCloseable {
     }
 
     /** Receives a response. Does not block, because netlink responds synchronously. */
-    byte[] receive(String attempt) {
+    public byte[] receive(String attempt) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(LONGEST_ANSWER_BYTES);
             long length = check(Libc.RECV.call(descriptor, bytes, bytes.byteSize(), MSG_DONTWAIT), attempt);

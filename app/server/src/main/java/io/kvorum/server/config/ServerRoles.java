@@ -1,0 +1,86 @@
+package io.kvorum.server.config;
+
+import io.kvorum.membership.StoreOrigin;
+import io.kvorum.store.LeaderRole;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * The parts of the control plane that a server runs. Immutable.
+ *
+ * @param usesRemoteEtcd true if it has no etcd member, and uses those of other servers
+ * @param leaderRoles the components that it may run for the whole cluster
+ */
+public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemoteEtcd, Set<LeaderRole> leaderRoles) {
+    public ServerRoles {
+        leaderRoles = Set.copyOf(leaderRoles);
+    }
+
+    /** A flag that cannot apply is reported and does not stop the server, because earlier releases ignored it. */
+    static ServerRoles read(Settings settings, DeferredFlags deferred) {
+        Path server = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server");
+        if (settings.isOn(ServerOptions.WITNESS)) {
+            checkWitness(settings, server);
+            return new ServerRoles(true, false, false, Set.of());
+        }
+        boolean usesRemoteEtcd = settings.isOn(ServerOptions.DISABLE_ETCD)
+                && applies(settings, ServerOptions.DISABLE_ETCD, etcdObstacle(settings, server));
+        boolean hasEtcd = !usesRemoteEtcd
+                && (isMember(server)
+                        || settings.isOn(ServerOptions.CLUSTER_INIT)
+                        || (settings.isSet(ServerOptions.SERVER) && !hasOtherDatastore(settings, server)));
+        boolean servesApi = !deferred.isOn(settings, ServerOptions.DISABLE_APISERVER)
+                || !applies(
+                        settings,
+                        ServerOptions.DISABLE_APISERVER,
+                        hasEtcd ? "" : "it needs a server that runs embedded etcd");
+        Set<LeaderRole> roles = EnumSet.allOf(LeaderRole.class);
+        roles.removeIf(role -> switch (role) {
+            case CONTROLLERS -> deferred.isOn(settings, ServerOptions.DISABLE_CONTROLLER_MANAGER);
+            case SCHEDULER -> deferred.isOn(settings, ServerOptions.DISABLE_SCHEDULER);
+            case ADDONS -> !servesApi;
+        });
+        return new ServerRoles(false, servesApi, usesRemoteEtcd, roles);
+    }
+
+    private static void checkWitness(Settings settings, Path server) {
+        if (!settings.isSet(ServerOptions.SERVER) && !isMember(server)) {
+            settings.problem("--witness needs --server and --token, because a witness joins an existing cluster");
+        }
+        if (hasOtherDatastore(settings, server) && !isMember(server)) {
+            settings.problem("--witness needs embedded etcd, but this server uses SQLite or --datastore-endpoint");
+        }
+        if (settings.isOn(ServerOptions.DISABLE_ETCD)) {
+            settings.problem("--witness cannot be combined with --disable-etcd");
+        }
+    }
+
+    private static String etcdObstacle(Settings settings, Path server) {
+        if (isMember(server)) {
+            return "this server is an etcd member. To complete the change, annotate its Node with etcd.k3s.cattle.io/remove=true, stop the service once the member is removed, and delete "
+                    + StoreOrigin.storeDirectory(server);
+        }
+        if (hasOtherDatastore(settings, server)) {
+            return "this server does not use embedded etcd";
+        }
+        return settings.isSet(ServerOptions.SERVER) ? "" : "it needs --server";
+    }
+
+    private static boolean isMember(Path server) {
+        return Files.exists(StoreOrigin.storeDirectory(server).resolve("member"));
+    }
+
+    private static boolean hasOtherDatastore(Settings settings, Path server) {
+        return !settings.find(ServerOptions.DATASTORE_ENDPOINT).orElse("etcd").equals("etcd")
+                || Files.exists(server.resolve("db/state.db"));
+    }
+
+    private static boolean applies(Settings settings, Option<?> option, String obstacle) {
+        if (!obstacle.isEmpty()) {
+            settings.reportIgnored(option, obstacle);
+        }
+        return obstacle.isEmpty();
+    }
+}

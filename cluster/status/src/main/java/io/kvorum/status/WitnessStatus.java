@@ -1,0 +1,66 @@
+package io.kvorum.status;
+
+import io.kvorum.http.Endpoint;
+import io.kvorum.http.Exchange;
+import io.kvorum.membership.SupervisorClient;
+import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.model.Version;
+import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.supervisor.RequestRejected;
+import io.kvorum.supervisor.Route;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * The status routes of a witness: its own report, and the cluster's status from one of the servers. Thread-safe.
+ *
+ * @param servers creates a client of the other servers
+ */
+public record WitnessStatus(
+        String name,
+        Path dataDirectory,
+        DatastoreProbe datastore,
+        TaskRegistry tasks,
+        Supplier<SupervisorClient> servers) {
+    public List<Route> routes(InstantSource clock) {
+        Supplier<Optional<ClusterStatus.Certificate>> nextExpiry = StatusService.nextExpiry(dataDirectory, clock);
+        return List.of(
+                route(StatusService.PATH, this::forward),
+                route(
+                        StatusService.REPORT_PATH,
+                        exchange -> StatusService.respond(
+                                exchange, report(nextExpiry.get()).json())));
+    }
+
+    private static Route route(String path, Endpoint endpoint) {
+        return Route.of(path, List.of("GET"), Route.Access.SERVERS_AND_ADMINISTRATORS, endpoint);
+    }
+
+    private void forward(Exchange exchange) throws IOException {
+        byte[] status;
+        try (SupervisorClient client = servers.get()) {
+            status = client.get(StatusService.PATH, Map.of());
+        } catch (IOException | SupervisorRejected e) {
+            throw new RequestRejected(503, "this witness is running, but reaches no server: " + e.getMessage());
+        }
+        exchange.respond(200, "application/json", status);
+    }
+
+    private ServerReport report(Optional<ClusterStatus.Certificate> nextExpiry) {
+        return new ServerReport(
+                name,
+                Version.CURRENT.kubernetes(),
+                datastore.replica(),
+                SnapshotState.NONE,
+                nextExpiry.orElse(null),
+                ServerReport.unhealthy(tasks.all()),
+                new TreeMap<>(),
+                List.of());
+    }
+}

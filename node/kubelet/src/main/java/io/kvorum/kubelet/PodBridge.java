@@ -1,0 +1,114 @@
+package io.kvorum.kubelet;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.model.IpNetwork;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.AddressRequests;
+import io.kvorum.network.BridgeNetwork;
+import io.kvorum.network.BridgeRepair;
+import io.kvorum.network.kernel.NetworkDevice;
+import io.kvorum.network.overlay.OverlayConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the CNI configuration in step with the Node's pod CIDRs, and restores the bridge. Thread-safe. */
+final class PodBridge implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PodBridge.class);
+    private static final Pattern SUBNET = Pattern.compile("\"subnet\": *\"([^\"]+)\"");
+
+    /** Allows for any backend's header on links with an MTU of 1500. */
+    private static final int DEFAULT_MTU_BYTES = 1420;
+
+    private final KubeletConfig config;
+    private final List<OverlayConfig> overlays;
+    private final AddressRequests requests;
+    private final BridgeRepair repair = new BridgeRepair();
+    private final BackgroundTask task;
+    private volatile List<IpNetwork> podCidrs = List.of();
+
+    PodBridge(KubeletConfig config, List<OverlayConfig> overlays, AddressRequests requests, Informer<Node> nodes) {
+        this.config = config;
+        this.overlays = List.copyOf(overlays);
+        this.requests = requests;
+        this.task = BackgroundTask.named("pod-bridge")
+                .every(NetworkDevice.CHECK_INTERVAL)
+                .expecting(EnvironmentFailed.class, IOException.class, UncheckedIOException.class)
+                .build(() -> {
+                    repair.check(podCidrs);
+                    nodes.find(ObjectKey.ofCluster(config.identity().name()))
+                            .map(this::podCidrsOf)
+                            .filter(cidrs -> !cidrs.equals(podCidrs))
+                            .ifPresent(this::write);
+                });
+    }
+
+    /** After a reboot without a reachable server, static pods use the previous pod CIDRs. Returns false if there are none. */
+    boolean restore() {
+        try {
+            String previous = Files.readString(config.paths().cniConfig().resolve("10-kvorum.conflist"));
+            return write(
+                    inOwnFamilies(SUBNET.matcher(previous).results().map(range -> IpNetwork.parse(range.group(1)))));
+        } catch (NoSuchFileException first) {
+            LOG.atDebug().log("the node has no pod CIDR yet");
+        } catch (IOException | RuntimeException failure) {
+            LOG.atWarn().addKeyValue("reason", failure.getMessage()).log("failed to restore the previous pod network");
+        }
+        return false;
+    }
+
+    /** Returns false while the Node has no pod CIDR. */
+    boolean configure(Node node) {
+        return write(podCidrsOf(node));
+    }
+
+    /** Call it after {@link #configure} has succeeded. */
+    void start() {
+        task.start();
+    }
+
+    private List<IpNetwork> podCidrsOf(Node node) {
+        return inOwnFamilies(NodeClaims.podCidrs(node).stream());
+    }
+
+    private List<IpNetwork> inOwnFamilies(Stream<IpNetwork> cidrs) {
+        return cidrs.filter(cidr -> config.families().contains(cidr.family())).toList();
+    }
+
+    private boolean write(List<IpNetwork> cidrs) {
+        if (cidrs.isEmpty()) {
+            return false;
+        }
+        new BridgeNetwork(config.paths().cniConfig(), config.paths().cniPlugins(), mtuBytes(), requests)
+                .setUp(cidrs.stream().map(IpNetwork::toString).toList());
+        podCidrs = cidrs;
+        return true;
+    }
+
+    private int mtuBytes() {
+        try {
+            return overlays.stream().mapToInt(OverlayConfig::podMtuBytes).min().orElse(DEFAULT_MTU_BYTES);
+        } catch (RuntimeException unknown) {
+            LOG.atWarn()
+                    .addKeyValue("reason", unknown.getMessage())
+                    .log("failed to detect the pod MTU, using the default");
+            return DEFAULT_MTU_BYTES;
+        }
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

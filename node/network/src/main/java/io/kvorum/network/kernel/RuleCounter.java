@@ -1,0 +1,45 @@
+package io.kvorum.network.kernel;
+
+import io.kvorum.model.IpFamily;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** Detects that rules were removed from an nftables table. It reads the table only after some ruleset has changed. Not thread-safe. */
+public final class RuleCounter {
+    private static final NetlinkQuery GENERATION = new NetlinkQuery(NetlinkQuery.NETFILTER, 0xa10, 4);
+    private static final NetlinkQuery RULES = new NetlinkQuery(NetlinkQuery.NETFILTER, 0xa07, 4);
+    private static final int NFTA_GEN_ID = 1;
+    private static final int NFTA_RULE_TABLE = 1;
+
+    /** The pause after a count, as a multiple of its duration, so that a large table that keeps changing costs little CPU time. */
+    private static final int PAUSE_FACTOR = 10;
+
+    private final IpFamily family;
+    private final String table;
+    private int countedGeneration;
+    private long nextNanos = System.nanoTime();
+
+    public RuleCounter(IpFamily family, String table) {
+        this.family = family;
+        this.table = table;
+    }
+
+    /** Returns a number that changes with every nftables transaction on this host. */
+    public static int generation() {
+        return GENERATION.get(0, "").orElseThrow().number(NFTA_GEN_ID);
+    }
+
+    public boolean hasFewerThan(LongSupplier expected) {
+        long startNanos = System.nanoTime();
+        int generation = generation();
+        if (generation == countedGeneration || startNanos - nextNanos < 0) {
+            return false;
+        }
+        var count = new AtomicLong();
+        RULES.dump(NetworkDevice.code(family), NFTA_RULE_TABLE, table, _ -> count.incrementAndGet());
+        nextNanos = startNanos + PAUSE_FACTOR * (System.nanoTime() - startNanos);
+        countedGeneration = generation;
+        // A concurrent transaction can make the kernel skip rules.
+        return count.get() < expected.getAsLong() && (count.get() == 0 || generation == generation());
+    }
+}

@@ -1,0 +1,198 @@
+package io.kvorum.network.proxy;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.ActualEndpoints;
+import io.kvorum.network.HostPort;
+import io.kvorum.network.KernelSettings;
+import io.kvorum.network.LocalPods;
+import io.kvorum.network.NftTables;
+import io.kvorum.network.kernel.RuleCounter;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The service proxy's rules and health checks for one IP family. Used by the proxy's task; any thread may call {@link #isServing}. */
+final class FamilyProxy implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FamilyProxy.class);
+
+    /** The state that all families share. */
+    record Cluster(
+            Informer<Node> nodes, Informer<EndpointSlice> slices, NodeProber prober, ResolvedEndpoints endpoints) {}
+
+    /** The state that one sync applies. */
+    record Update(
+            List<ServicePortRules> rules,
+            List<Service> overBudget,
+            FailFast failFast,
+            NftTable table,
+            Set<String> silentAddresses,
+            SortedMap<String, InetSocketAddress> probedNodes,
+            SortedMap<Integer, HealthCheck> healthChecks,
+            SortedMap<ObjectKey, String> rejections) {}
+
+    private final ProxyConfig config;
+    private final Cluster cluster;
+    private final LocalPods localPods;
+    private final HealthChecks healthChecks;
+    private final RuleCounter counter;
+    private final KernelSettings loopback = KernelSettings.loopback();
+    private final ServiceExclusions exclusions = new ServiceExclusions();
+    private final ConntrackCleanup flows = new ConntrackCleanup();
+
+    /** The rules in the kernel; null if unknown. */
+    private @Nullable NftTable loaded;
+
+    private volatile boolean isServing;
+    private FailFast failFast = FailFast.NONE;
+
+    FamilyProxy(ProxyConfig config, Cluster cluster, LocalPods localPods) {
+        this.config = config;
+        this.cluster = cluster;
+        this.localPods = localPods.in(config.family());
+        this.healthChecks = new HealthChecks(config.nodeAddress());
+        this.counter = new RuleCounter(config.family(), NftScript.TABLE);
+    }
+
+    /** Returns true if another program has removed rules. The next sync then replaces the whole table. */
+    boolean detectRemoval() {
+        NftTable expected = loaded;
+        if (expected == null
+                || !counter.hasFewerThan(() -> NftScript.ruleset(expected).ruleCount())) {
+            return false;
+        }
+        isServing = false;
+        loaded = null;
+        LOG.atWarn()
+                .addKeyValue("family", config.family())
+                .log("the Service rules were removed, for example by nft flush ruleset; reloading them");
+        return true;
+    }
+
+    Update sync(List<Service> services, List<EndpointSlice> slices, BackgroundTask task) {
+        Update update = exclusions.translate(services, inFamily(slices), this::translate);
+        failFast = update.failFast();
+        List<HostPort> hostPorts = localPods.hostPorts();
+        List<UdpFlow> untranslated =
+                isServing ? List.of() : HostPortRules.untranslatedFlows(hostPorts, config.nodeAddress());
+        load(update.table().withChains(HostPortRules.chains(hostPorts, config.controlPlane())));
+        // A large Service can need thousands of commands. Each has its own timeout, so their sum is not a hang.
+        task.idle(() -> {
+            flows.follow(update.rules(), update.silentAddresses());
+            flows.delete(untranslated);
+            return update;
+        });
+        if (config.options().servesNodePortsOn(config.nodeAddress())) {
+            healthChecks.serve(update.healthChecks());
+        }
+        return update;
+    }
+
+    private List<EndpointSlice> inFamily(List<EndpointSlice> slices) {
+        return slices.stream()
+                .filter(slice -> config.family().toString().equals(slice.getAddressType()))
+                .toList();
+    }
+
+    private List<Node> nodesOf(List<EndpointSlice> allSlices) {
+        return allSlices.stream()
+                .flatMap(slice -> EndpointNodes.references(slice).stream())
+                .distinct()
+                .flatMap(reference -> cluster.nodes().byIndex(ServiceProxy.BY_NODE, reference).stream())
+                .toList();
+    }
+
+    private Update translate(List<Service> allServices, List<EndpointSlice> stored) {
+        Node own = cluster.nodes().find(ObjectKey.ofCluster(config.nodeName())).orElse(null);
+        EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodesOf(stored));
+        Set<String> silent = new HashSet<>(cluster.prober().unreachable());
+        Set<String> starting = cluster.prober().starting();
+        silent.removeAll(starting);
+        var usable = new UsableEndpoints(endpointNodes, silent, starting);
+        addEndpoints(usable, allServices, stored);
+        List<EndpointSlice> allSlices = usable.slices();
+        ServiceTable table = new ServiceTable(config, ServiceProxy.zone(own), usable::isUsable);
+        List<Service> overBudget = new ArrayList<>();
+        var guard = new ListenerGuard(
+                config,
+                cluster.slices().find(ServiceTable.API_SERVERS),
+                cluster.endpoints().listeners(),
+                own,
+                address -> cluster.nodes().byIndex(ServiceProxy.BY_ADDRESS, address));
+        List<ServicePortRules> rules = guard.filter(allServices, table.rules(allServices, allSlices, overBudget::add));
+        FailFast next = silent.isEmpty() && starting.isEmpty()
+                ? FailFast.NONE
+                : failFast.next(
+                        config.nodeName(),
+                        allServices,
+                        allSlices,
+                        endpoint -> usable.isUsable(endpoint) && !isUnreadyHere(endpoint));
+        return new Update(
+                rules,
+                overBudget,
+                next,
+                NftTableBuilder.table(rules, config, BalancerScope.of(own), next, localPods.staleAddresses()),
+                usable.unreachableAddresses(),
+                endpointNodes.others(allSlices),
+                guard.filter(table.healthChecks(allServices, rules)),
+                guard.rejections());
+    }
+
+    private void addEndpoints(UsableEndpoints usable, List<Service> allServices, List<EndpointSlice> stored) {
+        var actual = new ActualEndpoints(config.nodeName(), localPods);
+        Map<Optional<ObjectKey>, List<EndpointSlice>> byService =
+                stored.stream().collect(Collectors.groupingBy(ServiceTable::service));
+        for (Service service : allServices) {
+            ObjectKey key = ObjectKey.of(service);
+            List<EndpointSlice> ofService = byService.getOrDefault(Optional.of(key), List.of());
+            if (key.equals(ServiceTable.API_SERVERS)) {
+                usable.addApiServers(
+                        ofService, config.controlPlane().addresses().stream().findFirst());
+            } else {
+                usable.add(inFamily(actual.of(service, ofService)));
+            }
+        }
+    }
+
+    /** Without a quorum, the ingress controller still sees such a pod as ready. */
+    private boolean isUnreadyHere(Endpoint endpoint) {
+        return config.nodeName().equals(endpoint.getNodeName())
+                && !FailFast.isReady(endpoint)
+                && !Boolean.TRUE.equals(endpoint.getConditions().getServing());
+    }
+
+    private void load(NftTable wanted) {
+        String script = loaded == null ? NftScript.whole(wanted) : NftScript.change(loaded, wanted);
+        loaded = null; // After a failure, the next attempt replaces the whole table.
+        NftTables.load(config.family(), script);
+        loaded = wanted;
+        isServing = true;
+        if (config.leadsServices() && config.family() == IpFamily.IPV4) {
+            loopback.ensure(); // Only after the rules that protect it are loaded.
+        }
+    }
+
+    boolean isServing() {
+        return isServing;
+    }
+
+    @Override
+    public void close() {
+        healthChecks.close();
+    }
+}
