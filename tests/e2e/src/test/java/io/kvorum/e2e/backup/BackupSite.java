@@ -1,78 +1,20 @@
 package io.kvorum.e2e.backup;
 
-import io.kvorum.e2e.fixture.Await;
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
-import io.kvorum.e2e.fixture.ServerCluster;
-import io.kvorum.e2e.fixture.Shell;
-import java.time.Duration;
+import io.kvorum.e2e.fixture.ScriptedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The commands and workloads of the backup tests, which run on one server of a lab. Not thread-safe. */
-final class BackupSite {
-    static final Duration LIMIT = Duration.ofMinutes(5);
-    static final String DATA = "/var/lib/rancher/k3s";
+final class BackupSite extends ScriptedCluster {
     /** Writes one counter to a file in each of two volumes. At any one time, the first is equal to the second or one ahead. */
     static final String COUNTER =
             "[ -e /data/count ] && exec sleep 99999; i=0; while usleep 10000; do i=$((i+1)); echo $i >>/data/count; echo $i >>/log/count; done";
 
-    final Lab lab;
-    final ServerCluster cluster;
-    String server = "h1";
-
     BackupSite(Lab lab) {
-        this.lab = lab;
-        this.cluster = new ServerCluster(lab);
-    }
-
-    /** Runs a script in which k3s and kubectl are commands. */
-    Shell.Outcome attempt(String host, String script) {
-        return lab.exec(
-                host,
-                Duration.ofMinutes(20),
-                "env",
-                "JAVA_HOME=" + System.getProperty("java.home"),
-                "KUBECONFIG=/etc/rancher/k3s/k3s.yaml",
-                "PATH=" + Distribution.DIRECTORY.resolve("bin") + ":/usr/sbin:/usr/bin:/sbin:/bin",
-                "bash",
-                "-ec",
-                script);
-    }
-
-    String on(String host, String script) {
-        return attempt(host, script).expectSuccess().strip();
-    }
-
-    String run(String script) {
-        return on(server, script);
-    }
-
-    String failure(String script) {
-        return attempt(server, script).expectFailure();
-    }
-
-    JsonNode json(String command) {
-        return JsonMapper.shared().readTree(run(command + " -o json"));
-    }
-
-    void configure(String host, String yaml) {
-        on(host, "mkdir -p /etc/rancher/k3s; cat >/etc/rancher/k3s/config.yaml <<'END'\n" + yaml + "\nEND");
-    }
-
-    void awaitOutput(String script, String expected) {
-        Await.until(
-                expected + " from " + script,
-                LIMIT,
-                () -> attempt(server, script).out().contains(expected),
-                () -> attempt(
-                                        server,
-                                        "set +e; exec 2>&1; " + script
-                                                + "; kubectl get pods,pvc -o wide; kubectl get events | tail -n 5")
-                                .out()
-                        + cluster.log(server));
+        super(lab);
     }
 
     /** Starts a pod that prefers a node, with the claim NAME-DIRECTORY at each of the directories. */

@@ -26,6 +26,9 @@ final class CommandsTestedElsewhere {
                 "./dev vm")) {
             reasons.put(command, suite);
         }
+        reasons.put(
+                "curl -sfL http://ADDRESS/install.sh | sh -s - server --witness --server https://FIRST:6443 --token K10...",
+                "WitnessTest starts a server with these arguments");
         reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");

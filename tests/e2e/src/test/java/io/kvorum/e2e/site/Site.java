@@ -8,6 +8,11 @@ import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import io.kvorum.e2e.fixture.Shell;
+import io.kvorum.model.IpFamily;
+import io.kvorum.model.UrlHost;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +40,9 @@ final class Site {
     Site(Lab lab) {
         assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
         this.lab = lab;
-        this.cluster = new ServerCluster(lab, List.of("--virtual-ip", virtualIp())).withTraefik();
+        this.cluster = new ServerCluster(
+                        lab, List.of("--virtual-ip", lab.network().each(family -> lab.address(100, family))))
+                .withTraefik();
     }
 
     static List<String> others(String host) {
@@ -54,8 +61,9 @@ final class Site {
         return cluster;
     }
 
+    /** With dual stack, clients use the second family. */
     String virtualIp() {
-        return lab.subnet() + ".100";
+        return lab.address(100, lab.network().families().getLast());
     }
 
     void startServers() {
@@ -83,12 +91,21 @@ final class Site {
     }
 
     void deploy() {
-        retry(
-                "apply",
-                "-f",
-                Lab.repository()
-                        .resolve("tests/e2e/src/test/resources/site.yaml")
-                        .toString());
+        try {
+            String manifest = Files.readString(Lab.repository().resolve("tests/e2e/src/test/resources/site.yaml"));
+            if (lab.network().families().contains(IpFamily.IPV6)) {
+                manifest = manifest.replace("listen 80;", "listen 80; listen [::]:80;")
+                        .replace("10.43.0.10 valid=1s ipv6=off", "[fd43::a] valid=1s")
+                        .replace("type: LoadBalancer", "type: LoadBalancer, ipFamilyPolicy: PreferDualStack");
+            }
+            retry(
+                    "apply",
+                    "-f",
+                    Files.writeString(lab.disk("h1").resolve("site.yaml"), manifest)
+                            .toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void restart(String host) {
@@ -174,13 +191,13 @@ final class Site {
         }
         // Pod statuses are outdated for some time after a boot.
         String urls = pods.stream()
-                .map(pod -> pod.address() + (pod.workload().equals("traefik") ? ":8000" : ":80"))
+                .map(pod -> UrlHost.of(pod.address()) + (pod.workload().equals("traefik") ? ":8000" : ":80"))
                 .collect(Collectors.joining(" "));
         for (String host : HOSTS) {
             if (cluster.tryKubectl(host, "get", "--raw", "/readyz").exitCode() != 0) {
                 return Optional.of("the server on " + host + " is not ready");
             }
-            if (lab.exec(host, LIMIT, "sh", "-c", "curl -s --noproxy '*' --fail-early --max-time 1 " + urls)
+            if (lab.exec(host, LIMIT, "sh", "-c", "curl -gs --noproxy '*' --fail-early --max-time 1 " + urls)
                             .exitCode()
                     != 0) {
                 return Optional.of(host + " does not reach all of " + urls);

@@ -3,6 +3,7 @@ package io.kvorum.e2e.site;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.NetworkShape;
 import io.kvorum.e2e.fixture.ResultTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,7 @@ class SiteBenchmark {
             new Drill("restore", Drills::snapshotIsRestored));
 
     @RegisterExtension
-    private final Lab lab = new Lab("drill", "10.181.0", 4);
+    private final Lab lab = new Lab("drill", "10.181.0", 4).withNetwork(NetworkShape.selected());
 
     private final ResultTable table = new ResultTable("Application availability", InstantSource.system());
     private final List<String> failures = new ArrayList<>();
@@ -57,16 +59,19 @@ class SiteBenchmark {
         table.remark("See the [method](../README.md#application-availability).");
         Path results = Lab.repository()
                 .resolve(selected.equals(DRILLS) && RUNS >= 3 ? "tests/bench/results" : "target/results");
+        String name = lab.network() == NetworkShape.IPV4
+                ? "site"
+                : "site-" + lab.network().name().toLowerCase(Locale.ROOT);
         for (int run = 1; run <= RUNS; run++) {
             Deque<Drill> remaining = new ArrayDeque<>(selected);
             while (!remaining.isEmpty()) {
                 runOnNewSite(run, remaining);
-                table.write(results, "site");
+                table.write(results, name);
                 lab.keepLogs("site-" + run);
                 lab.recreate();
             }
         }
-        System.out.println(Files.readString(results.resolve("site.md")));
+        System.out.println(Files.readString(results.resolve(name + ".md")));
         assertThat(failures).isEmpty();
     }
 
