@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -35,8 +36,10 @@ def _view(answer: Answer) -> Json:
 def _creations(pair: Pair) -> None:
     pair.case("default ServiceCIDR", "GET", "/apis/networking.k8s.io/v1/servicecidrs/kubernetes", view=lambda answer: answer.body["spec"])
     pair.case("Service of the API", "GET", "/api/v1/namespaces/default/services/kubernetes", view=_view)
-    for spec, selector in itertools.product(_specs(ADDRESSES), ({"app": "dual"}, None)):
-        service = _service({**spec, "selector": selector})
+    for number, (spec, selector) in enumerate(itertools.product(_specs(ADDRESSES), ({"app": "dual"}, None)), 1000):
+        # Upstream can keep the address of a rejected request allocated, so each case has its own.
+        own = json.dumps(spec).replace(V4, f"10.43.{number // 256}.{number % 256}").replace("::77", f"::{number}")
+        service = _service({**json.loads(own), "selector": selector})
         if any(answer.ok for answer in pair.case(f"dual-stack create {spec} {selector}", "POST", pair.collection(service), service, view=_view)):
             pair.both("DELETE", pair.path(service))
 
