@@ -15,6 +15,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -101,7 +102,12 @@ public final class MemberDiscovery implements AutoCloseable {
             closeSocket();
             socket = new DatagramSocket(null);
             socket.setReuseAddress(true);
-            socket.bind(destination);
+            InetSocketAddress place = Objects.requireNonNull(destination);
+            if (place.getAddress().isMulticastAddress()) {
+                socket.joinGroup(
+                        place, NetworkInterface.getByInetAddress(own.address().getAddress()));
+            }
+            socket.bind(place);
         }
         return socket;
     }
