@@ -115,6 +115,9 @@ final class StatusAssessment {
     private ClusterStatus.Quorum quorum() {
         boolean isPresent = seen.outage() == null;
         int needed = seen.datastore().isReplicated() ? count.majority() : 1;
+        int serving = (int) servers.stream()
+                .filter(server -> server.isConnected() && server.member().kind() != DatastoreProbe.Kind.WITNESS)
+                .count();
         return new ClusterStatus.Quorum(
                 isPresent,
                 servers.stream()
@@ -124,7 +127,7 @@ final class StatusAssessment {
                         .orElse(null),
                 count.voters(),
                 count.reachable(),
-                isPresent ? Math.max(0, count.connected() - needed) : 0);
+                isPresent ? Math.max(0, Math.min(count.connected() - needed, serving - 1)) : 0);
     }
 
     private boolean isLeader(Observation.Server server) {

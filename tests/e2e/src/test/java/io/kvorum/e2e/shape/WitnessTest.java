@@ -46,7 +46,7 @@ class WitnessTest {
     @Test
     @Order(1)
     void statusAndDoctorCoverTheWitness() {
-        assertThat(site.await("h1", "k3s status")).contains("3 of 3");
+        assertThat(site.await("h1", "k3s status")).contains("3 of 3", "tolerates 1 more");
         for (String host : List.of("h1", "h3")) {
             assertThat(site.attempt(host, "k3s doctor").out())
                     .contains(
