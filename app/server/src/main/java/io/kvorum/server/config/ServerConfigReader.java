@@ -66,7 +66,12 @@ public final class ServerConfigReader {
         var reader = new ServerConfigReader(settings, machine);
         ServerConfig config = reader.read();
         settings.rejectIfProblematic();
-        return reader.revertInvalidCombinations(config) ? reader.read() : config;
+        ServerConfig effective = reader.revertInvalidCombinations(config) ? reader.read() : config;
+        if (IpFamily.IPV6.first(effective.network().clusterCidrs()).isPresent()) {
+            // The default size of a node's range may not fit.
+            effective.controlPlane().rejectInvalidComponentArguments();
+        }
+        return effective;
     }
 
     private boolean revertInvalidCombinations(ServerConfig config) {
