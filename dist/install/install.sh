@@ -303,7 +303,7 @@ install_program() {
   trap 'exit 1' INT TERM
   # Avoid /tmp, which may be small or in memory.
   fetch "$releases/download/$version/k3s$suffix" | as_root sh -c 'cat >"$0"' "$bin/.k3s.new" ||
-    fatal "cannot write $bin/.k3s.new; it needs 300 MB"
+    fatal "cannot write $bin/.k3s.new; it needs 400 MB"
   found=$(as_root sha256sum "$bin/.k3s.new" | cut -d' ' -f1)
   [ "$found" = "$wanted" ] || fatal "the download is incomplete or damaged: its SHA-256 is $found, not $wanted; try again"
   as_root chmod 755 "$bin/.k3s.new"

@@ -181,7 +181,7 @@ class WitnessBenchmark {
                     set -o pipefail
                     ! nft list table ip kvorum-startup || exit
                     kubectl get deployment web | grep 2/2
-                    kubectl rollout status -n kube-system daemonset/traefik --timeout=5s
+                    kubectl get pods -n kube-system | grep -c '^traefik.* 1/1 *Running' | grep -x 2
                     k3s status | grep '3 of 3'
                     """);
         }
