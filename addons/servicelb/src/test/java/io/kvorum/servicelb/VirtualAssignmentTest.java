@@ -152,7 +152,8 @@ class VirtualAssignmentTest {
 
         assertThat(pool.addresses()).containsExactly("10.0.0.9", "10.0.0.10", "10.0.1.7", "10.0.2.1", "10.0.2.2");
         assertThat(pool.contains("10.0.0.8")).isFalse();
-        for (String wrong : List.of("10.0.2.2-10.0.2.1", "fd00::/64", "shop", "10.0.0.1-", "")) {
+        assertThat(AddressPool.of(List.of("fd00::/64")).addresses().limit(2)).containsExactly("fd00::1", "fd00::2");
+        for (String wrong : List.of("10.0.2.2-10.0.2.1", "10.0.0.1-fd00::1", "shop", "10.0.0.1-", "")) {
             assertThatThrownBy(() -> AddressPool.of(List.of(wrong))).isInstanceOf(IllegalArgumentException.class);
         }
     }

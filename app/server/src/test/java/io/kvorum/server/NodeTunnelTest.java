@@ -116,15 +116,18 @@ class NodeTunnelTest {
         }
     }
 
-    private ServerTunnels agent(Identity identity) {
+    private ServerAddress server() {
+        return new ServerAddress("127.0.0.1", listener.addresses().getFirst().getPort());
+    }
+
+    private ServerTunnels agent(Identity identity, ServerAddress configured) {
         var agent = new ServerTunnels(
                 Trust.clientContext(
                         new ClusterCaTrustManager(certificates.serverAuthorities()),
                         new ReloadableKeyManager(identity)),
                 (InetSocketAddress) kubelet.getLocalSocketAddress(),
                 new Random(2));
-        agent.servers(List.of(
-                new ServerAddress("127.0.0.1", listener.addresses().getFirst().getPort())));
+        agent.servers(List.of(configured));
         return agent;
     }
 
@@ -153,7 +156,7 @@ class NodeTunnelTest {
     void aServerReachesTheKubeletOfANodeThatOpenedItsTunnel() throws IOException {
         assertThat(ofServer.listener("n1")).isEmpty();
 
-        try (ServerTunnels agent = agent(node("n1"))) {
+        try (ServerTunnels agent = agent(node("n1"), server())) {
             assertThat(agent).isNotNull();
             await(() -> ofServer.listener("n1").isPresent());
 
@@ -168,18 +171,27 @@ class NodeTunnelTest {
 
     @Test
     void closedTunnelIsReopened() throws IOException {
-        try (ServerTunnels agent = agent(node("n1"))) {
+        try (ServerTunnels agent = agent(node("n1"), new ServerAddress("127.0.0.1", 2))) {
+            agent.servers(List.of(server()));
             await(() -> ofServer.listener("n1").isPresent());
             int before = ofServer.listener("n1").orElseThrow();
 
             agent.servers(List.of(new ServerAddress("127.0.0.1", 1)));
             await(() -> ofServer.listener("n1").isEmpty());
-            agent.servers(List.of(new ServerAddress(
-                    "127.0.0.1", listener.addresses().getFirst().getPort())));
+            agent.servers(List.of(server()));
 
             await(() -> ofServer.listener("n1").isPresent());
             assertThat(requestThroughListener("n1")).isEqualTo("a log");
             assertThat(before).isPositive();
+        }
+    }
+
+    @Test
+    void theConfiguredAddressKeepsItsTunnelWhileNoListedServerIsReachable() throws IOException {
+        try (ServerTunnels agent = agent(node("n1"), server())) {
+            agent.servers(List.of(new ServerAddress("127.0.0.1", 1)));
+            await(() -> ofServer.listener("n1").isPresent());
+            assertThat(requestThroughListener("n1")).isEqualTo("a log");
         }
     }
 

@@ -150,7 +150,7 @@ class ServerConfigTest {
         ServerConfig config = read(List.of("--node-external-ip", "198.51.100.7,2001:db8::7"), Map.of());
 
         assertThat(config.node().address()).isEqualTo("192.0.2.7");
-        assertThat(config.node().externalAddresses()).containsExactly("198.51.100.7", "2001:db8:0:0:0:0:0:7");
+        assertThat(config.node().externalAddresses()).containsExactly("198.51.100.7", "2001:db8::7");
         assertThatThrownBy(() -> read(List.of("--node-external-ip", "outside"), Map.of()))
                 .hasMessageContaining("--node-external-ip must be an IP address, not \"outside\"");
     }

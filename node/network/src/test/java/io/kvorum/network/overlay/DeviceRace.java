@@ -1,5 +1,6 @@
 package io.kvorum.network.overlay;
 
+import io.kvorum.model.IpNetwork;
 import io.kvorum.network.Command;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,8 @@ final class DeviceRace {
         var config = new OverlayConfig(
                 "a", arguments[0], arguments[0], "10.42.0.0/16", OverlayConfig.Backend.VXLAN, Path.of("unused"));
         Callable<String> ensure =
-                () -> VxlanDevice.ensure(config, new Uplink("eth0", arguments[0], 1500), arguments[1]);
+                () -> new OverlayLinks(config, new Uplink("eth0", arguments[0], 1500), IpNetwork.parse(arguments[1]))
+                        .identity();
         try (var both = Executors.newFixedThreadPool(2)) {
             for (int round = 0; round < ROUNDS; round++) {
                 Command.of(Duration.ofSeconds(10), "ip", "link", "delete", "flannel.1")
