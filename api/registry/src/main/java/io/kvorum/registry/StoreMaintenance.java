@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,12 +46,22 @@ final class StoreMaintenance implements AutoCloseable {
         this.store = store;
         this.clock = clock;
         this.configuration = configuration;
-        this.compactionTask = periodic("history-compaction").build(this::compactHistory);
-        this.eventExpiryTask = periodic("event-expiry").build(this::expireEvents);
+        this.compactionTask =
+                periodic("history-compaction", configuration.history()).build(this::compactHistory);
+        this.eventExpiryTask =
+                periodic("event-expiry", expiryInterval(configuration)).build(this::expireEvents);
     }
 
-    private BackgroundTask.Builder periodic(String name) {
-        Duration interval = configuration.history();
+    /** A short lifetime shortens the interval, down to a limit, because each run reads all Events. */
+    private static Duration expiryInterval(RegistryConfiguration configuration) {
+        Duration lifetime = configuration.eventLifetime();
+        return lifetime.isPositive()
+                ? Collections.min(
+                        List.of(configuration.history(), Collections.max(List.of(lifetime, Duration.ofSeconds(10)))))
+                : configuration.history();
+    }
+
+    private static BackgroundTask.Builder periodic(String name, Duration interval) {
         return BackgroundTask.named(name)
                 .after(interval)
                 .every(interval)
