@@ -93,9 +93,14 @@ public final class ServerConfigReader {
         var networks = new NetworkReader(settings);
         ClusterNetwork network = networks.read();
         NodeAddressSelector selector = NodeAddressSelector.read(settings, machine);
-        List<String> addresses = selector.select(
-                roles.isWitness() ? List.of(witnessFamily(network)) : IpFamily.allOf(network.clusterCidrs()), settings);
-        if (runsAgent) {
+        // Runbooks reset a cluster without the service's flags.
+        boolean isReset = settings.isOn(ServerOptions.CLUSTER_RESET);
+        List<IpFamily> families = isReset && !settings.isSet(ServerOptions.CLUSTER_CIDR)
+                ? List.of(selector.likelyFamily())
+                : IpFamily.allOf(network.clusterCidrs());
+        List<String> addresses =
+                selector.select(roles.isWitness() ? List.of(witnessFamily(network)) : families, settings);
+        if (runsAgent && !isReset) {
             networks.checkNode(network, addresses);
         }
         String bindAddress = ApiAddressArguments.bindAddress(settings, addresses.getFirst());

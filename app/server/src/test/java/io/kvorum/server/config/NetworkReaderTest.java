@@ -40,6 +40,14 @@ class NetworkReaderTest {
         assertThat(dataDir).isEmptyDirectory();
     }
 
+    @Test
+    void aResetOnAnIpv6HostNeedsNoRanges() {
+        assertThat(ConfigFixture.read(dataDir, "--cluster-reset --node-ip=fd00::1")
+                        .node()
+                        .address())
+                .isEqualTo("fd00::1");
+    }
+
     private ServerConfig read(String pods, String services, String node) {
         return ConfigFixture.read(
                 dataDir, "--cluster-cidr=%s --service-cidr=%s --node-ip=%s".formatted(pods, services, node));
