@@ -20,8 +20,6 @@ fields:
 - {case: ^OpenAPI, path: '\.enum$', values: "^<absent>|'Gt'|'None'", reason: Kvorum publishes the types of 1.36., source: docs/decisions/catalogue.md}
 - {case: ^table v1 ServiceAccount, reason: The column Secrets was removed in 1.35., source: changelog of 1.35}
 - {case: 'roles ', path: 'kvorum\.io/|podgroups|workloads', reason: Kvorum's own resources and kinds added after 1.34., source: default-policy.txt}
-- {case: ^dual-stack update, path: ^causes$, values: 'ipFamilyPolicy.*clusterIPs|^\[\] .*ipFamilies\[1\]', source: ClusterIpRules,
-  reason: 'If an update replaces the cluster IP and has a second error, Kvorum reports each replaced value and omits the error of the policy.'}
 - {case: ^configmaps, values: requestheader-uid-headers, reason: Depends on upstream's flags., source: pair}
 - {case: ^(update|status) v1 Node, path: taints, reason: Controllers add taints at any time., source: api/changes.py}
 - {case: PersistentVolumeClaim, path: storageClassName, values: '^<absent> \| (local-path|\{\})$', reason: K3s has a default StorageClass.,
@@ -31,6 +29,9 @@ fields:
 
 # A whole API case. responses: "upstream's | Kvorum's", each "accepted" or the Status.
 cases:
+- {case: ^dual-stack update, source: ClusterIpRules,
+  responses: 'spec.ipFamilyPolicy: .* \| .*may not change|may not change.* \| .*ipFamilies\[1\][^}]*may not change',
+  reason: 'If an update replaces the cluster IP and has a second error, Kvorum reports each replaced value and omits the error of the policy.'}
 - {case: k8s-(short|long)-name, reason: These formats are checked since 1.35., source: changelog of 1.35}
 - {case: '^compile .*\.(sort|sortBy)\(', reason: CEL's list library is available since 1.35., source: 'https://kubernetes.io/docs/reference/using-api/cel/'}
 - {case: '[nN]odePort ', responses: '^accepted \| .*(valid range|between 1 and 65535)', reason: Upstream checks node ports only outside dry runs.,
