@@ -413,6 +413,8 @@ final class ManualCommandsTest {
         // ReleaseTest renders these values, and TraefikValuesTest runs similar ones.
         List.of("apiVersion: helm.cattle.io/v1\nkind: HelmChartConfig\n", "persistence:", "ingressRoute:")
                 .forEach(commands::file);
+        // DualStackTest and ServerRolesTest use these settings.
+        List.of("cluster-cidr: 10.42.0.0/16,fd42", "disable-apiserver:").forEach(commands::file);
         assertThat(pages.unused()).isEmpty();
         String usage = new Shell()
                 .run(COMMAND, List.of(Lab.repository().resolve("dev").toString()))
