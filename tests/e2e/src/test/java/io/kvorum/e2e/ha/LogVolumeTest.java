@@ -63,6 +63,10 @@ class LogVolumeTest {
     @Order(1)
     void aHealthyIdleClusterLogsNothing() {
         Await.until(
+                "the snapshot of a new cluster",
+                ServerCluster.START_LIMIT,
+                () -> allLines().stream().anyMatch(line -> line.contains("snapshot=\"initial-")));
+        Await.until(
                 "the end of the startup messages",
                 ServerCluster.START_LIMIT,
                 () -> newLines(Duration.ofSeconds(30), 1, LogVolumeTest::allLines)
