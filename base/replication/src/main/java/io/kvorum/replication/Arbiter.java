@@ -1,0 +1,47 @@
+package io.kvorum.replication;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A node's access to the records of its volumes. Every call has a deadline. A transition needs a quorum; a read may be stale. Thread-safe. */
+public interface Arbiter {
+    String PATH = "/v1-k3s/volume-copies";
+
+    /** A copy's request. Without a transition, stored record or report, it only reads the volume. */
+    record Request(
+            String volume,
+            String copy,
+            long epoch,
+            @Nullable Transition transition,
+            @Nullable VolumeRecord stored,
+            @Nullable CopyReport report) {
+        public Request {
+            Objects.requireNonNull(copy);
+            if (!ReplicatedVolume.isValidName(volume)) {
+                throw new IllegalArgumentException("invalid volume name");
+            }
+        }
+    }
+
+    /**
+     * The state after a request.
+     *
+     * @param volume null if it does not exist, or does not have this copy on the caller's node
+     * @param secret authenticates the two copies to each other
+     */
+    record Response(boolean accepted, @Nullable ReplicatedVolume volume, String secret) {
+        @Override
+        public String toString() {
+            return "Response[accepted=%s]".formatted(accepted);
+        }
+    }
+
+    /** The volumes that have a copy on the caller's node. */
+    record Listing(List<ReplicatedVolume> volumes) {}
+
+    Listing list() throws IOException;
+
+    Response send(Request request) throws IOException;
+}

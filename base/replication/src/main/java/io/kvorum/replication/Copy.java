@@ -1,0 +1,62 @@
+package io.kvorum.replication;
+
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+
+/**
+ * One copy of a volume.
+ *
+ * @param id random, so that a reinstalled node is never taken for the one that had the data
+ * @param initial true for the two copies with which a volume is created, until both are current
+ */
+public record Copy(String id, String node, State state, boolean initial) {
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+    private static final Pattern NODE = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
+
+    /** The states in the order in which a copy joins. */
+    public enum State {
+        /** Not created yet. Only in this state may a node create empty storage. */
+        NEW,
+        /** Has no acknowledged write that the owner lacks. */
+        STALE,
+        /** Stale, and ready to connect. */
+        WAITING,
+        /** May be connected, so it may lack writes or, if the owner's disk has failed, be the only copy that has them. */
+        JOINING,
+        /** Has every acknowledged write for as long as DRBD reports it as UpToDate. */
+        CURRENT,
+        DELETED
+    }
+
+    public Copy {
+        Objects.requireNonNull(state);
+        if (!ID.matcher(id).matches() || !NODE.matcher(node).matches()) {
+            throw new IllegalArgumentException("a copy has an invalid ID or node name");
+        }
+    }
+
+    public static Copy on(String node, boolean initial, RandomGenerator random) {
+        return new Copy("%016x".formatted(random.nextLong()), node, State.NEW, initial);
+    }
+
+    public boolean isCurrent() {
+        return state == State.CURRENT;
+    }
+
+    public boolean mayBeConnected() {
+        return state == State.JOINING || isCurrent();
+    }
+
+    Copy in(State next) {
+        return new Copy(id, node, next, initial);
+    }
+
+    Copy current() {
+        return new Copy(id, node, State.CURRENT, false);
+    }
+
+    Copy excluded() {
+        return isCurrent() ? in(State.JOINING) : this;
+    }
+}

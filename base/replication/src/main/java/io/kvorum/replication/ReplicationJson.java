@@ -1,0 +1,29 @@
+package io.kvorum.replication;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The stored form of this package's records: their components, by name. Thread-safe. */
+public final class ReplicationJson {
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
+            .build();
+
+    private ReplicationJson() {}
+
+    public static String write(Object value) {
+        return MAPPER.writeValueAsString(value);
+    }
+
+    /** Returns empty if the text is missing or invalid. */
+    public static <T> Optional<T> read(@Nullable String text, Class<T> type) {
+        try {
+            return Optional.ofNullable(text).map(json -> MAPPER.readValue(json, type));
+        } catch (JacksonException _) {
+            return Optional.empty();
+        }
+    }
+}
