@@ -23,6 +23,7 @@
     <module>base/pki</module>
     <module>base/http</module>
     <module>base/restic</module>
+    <module>base/replication</module>
     <module>base/tunnel</module>
     <module>base/spdy</module>
     <module>base/etcd-api</module>
@@ -51,8 +52,10 @@
     <module>node/network</module>
     <module>node/kubelet</module>
     <module>node/volume-backup</module>
+    <module>node/drbd</module>
     <module>node/server-connection</module>
     <module>addons/local-path</module>
+    <module>addons/replicated-storage</module>
     <module>addons/servicelb</module>
     <module>addons/helm-controller</module>
     <module>addons/ingress</module>
@@ -66,6 +69,7 @@
     <module>cluster/status</module>
     <module>cluster/notifications</module>
     <module>cluster/backups</module>
+    <module>cluster/volumes</module>
     <module>app/control-plane</module>
     <module>app/server</module>
     <module>app/etcdctl</module>
@@ -621,6 +625,26 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>notifications</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>drbd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>replicated-storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>volumes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

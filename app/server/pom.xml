@@ -17,6 +17,22 @@
     </dependency>
     <dependency>
       <groupId>io.kvorum</groupId>
+      <artifactId>volumes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>replicated-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>drbd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>replication</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
       <artifactId>files</artifactId>
     </dependency>
     <dependency>

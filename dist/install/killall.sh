@@ -48,6 +48,13 @@ unmount_below() {
       while read -r mount; do umount -f -- "$mount" 2>/dev/null || umount -l -- "$mount" 2>/dev/null; done
   done
 }
+# A frozen replicated volume cannot be unmounted, and its containers are dead.
+devices=$(ls /run/kvorum-volumes/devices 2>/dev/null)
+for minor in $devices; do
+  ! grep -q "^$minor: .* s.....\$" /proc/drbd || { drbdsetup-84 detach "$minor" --force && drbdsetup-84 resume-io "$minor"; }
+done
+rm -f /run/kvorum-volumes/by-name/*
+unmount_below /run/kvorum-volumes
 unmount_below /run/k3s
 unmount_below /var/lib/kubelet/pods
 unmount_below /var/lib/kubelet/plugins
@@ -126,6 +133,15 @@ for _ in 1 2 3 4 5 6 7 8 9 10; do
   [ -n "$(find /sys/fs/cgroup -path '*kubepods*' -name cgroup.procs -exec cat {} + 2>/dev/null)" ] || break
   sleep 0.2
 done
+for minor in $devices; do
+  rmdir "/run/kvorum-volumes/mounts/$minor" 2>/dev/null
+  drbdsetup-84 down "kvorum-$minor" && rm -r "/run/kvorum-volumes/devices/$minor"
+done
+for loop in /sys/block/loop*; do
+  ! grep -qs '/replicated/.*_[0-9a-f]\{16\}/' "$loop/loop/backing_file" || losetup -d "/dev/${loop##*/}"
+done
+helper=/sys/module/drbd/parameters/usermode_helper
+! grep -qs '^/run/kvorum-volumes/' "$helper" || printf /sbin/drbdadm >"$helper"
 [ ! -d /sys/fs/cgroup/kubepods.slice ] || systemctl stop kubepods.slice 2>/dev/null
 find /sys/fs/cgroup -depth -type d -path '*kubepods*' -exec rmdir {} + 2>/dev/null
 # Shims and runc share these directories between all containerd instances, so remove only unused entries.

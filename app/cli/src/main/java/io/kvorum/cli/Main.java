@@ -6,6 +6,7 @@ import io.kvorum.cli.options.ConfiguredDefaults;
 import io.kvorum.cli.snapshot.SnapshotArguments;
 import io.kvorum.cli.snapshot.SnapshotCommand;
 import io.kvorum.cli.status.StatusCommand;
+import io.kvorum.cli.status.VolumeCommand;
 import io.kvorum.model.task.Threads;
 import io.kvorum.pki.CertificateAuthority;
 import java.util.ArrayList;
@@ -98,6 +99,7 @@ public final class Main implements Runnable {
         commands.put("secrets-encrypt", SecretsEncryptCommand.class);
         commands.put("etcd-snapshot", SnapshotCommand.class);
         commands.put("backup", BackupCommand.class);
+        commands.put("volume", VolumeCommand.class);
         commands.put("check-config", CheckConfigCommand.class);
         commands.put("completion", CompletionCommand.class);
         commands.put("help", HelpCommand.class);

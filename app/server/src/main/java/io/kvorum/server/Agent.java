@@ -5,11 +5,13 @@ import io.kvorum.client.Clients;
 import io.kvorum.client.TlsMaterial;
 import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.controlplane.FailoverProfile;
+import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.http.BindFailed;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.membership.ServerListWatcher;
+import io.kvorum.membership.SupervisorClient;
 import io.kvorum.membership.node.ClusterSettings;
 import io.kvorum.membership.node.JoinRejected;
 import io.kvorum.membership.node.JoiningNode;
@@ -39,6 +41,7 @@ import io.kvorum.serverconnection.balancer.LoadBalancer;
 import io.kvorum.serverconnection.balancer.PingCheck;
 import io.kvorum.serverconnection.balancer.ServerAddress;
 import io.kvorum.serverconnection.tunnel.ServerTunnels;
+import io.kvorum.volumes.RemoteArbiter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,6 +52,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +147,8 @@ public final class Agent implements AutoCloseable {
                         "service proxy client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
-        parts.started("node shutdown", new NodeShutdown(agent));
+        parts.started(
+                "node shutdown", new NodeShutdown(agent, startVolumes(agent, clients.node(), servers, credentials)));
         parts.started(
                 "volume backups",
                 BackupStartup.onNode(agent, credentials.serverAuthorities(), credentials.kubelet(), null));
@@ -162,6 +167,18 @@ public final class Agent implements AutoCloseable {
         parts.started("certificate renewal", new NodeCertificateRenewal(enrolment, credentials))
                 .start();
         awaitReady(agent);
+    }
+
+    private NodeVolumes startVolumes(
+            Kubelet kubelet, KubernetesClient client, URI servers, NodeCredentials credentials) {
+        RemoteArbiter arbiter = parts.started(
+                "volume arbiter",
+                new RemoteArbiter(() -> new SupervisorClient(
+                        List.of(servers),
+                        Map.of(),
+                        new ClusterCaTrustManager(credentials.serverAuthorities()),
+                        credentials.kubelet())));
+        return parts.started("volume copies", VolumeStartup.onNode(kubelet, client, arbiter));
     }
 
     private JoiningNode joiningNode() {

@@ -61,6 +61,8 @@ import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodeTunnels;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.Supervisor;
+import io.kvorum.volumes.History;
+import io.kvorum.volumes.VolumeService;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -307,6 +309,13 @@ public final class Server implements AutoCloseable {
                         .certificateListener(() -> writeKubeconfig(certificates), clock)));
         BackupStartup.Components backups = new BackupStartup(config, certificates, serverStore(), clock)
                 .create(api, membership, snapshots, token::password, plane.metrics());
+        long clusterId = store instanceof EmbeddedStore ? files.member().clusterId() : 0;
+        var volumes = new VolumeService(
+                cluster,
+                api::summaries,
+                () -> new History(clusterId, store.status().revision().value()),
+                plane.metrics(),
+                clock);
         List<ServerComponent> health = HealthComponents.create(
                 new ServerContext(
                         config,
@@ -317,6 +326,7 @@ public final class Server implements AutoCloseable {
                         events,
                         snapshots,
                         backups.backups(),
+                        volumes,
                         plane.metrics(),
                         taskRegistry,
                         clock),
@@ -325,7 +335,7 @@ public final class Server implements AutoCloseable {
         NodeRevocations revocations =
                 started(new NodeRevocations(store, membership, cluster, api.revokedNodes(), api::secretsReadableBy));
         List<ServerComponent> routed =
-                new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations));
+                new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations, volumes));
         routed.addAll(health);
         routed.addAll(backups.all());
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
@@ -341,7 +351,7 @@ public final class Server implements AutoCloseable {
         certificateManager.start();
         membership.start();
         health.forEach(ServerComponent::start);
-        return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups);
+        return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups, volumes);
     }
 
     private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {

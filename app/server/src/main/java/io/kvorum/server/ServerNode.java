@@ -3,6 +3,7 @@ package io.kvorum.server;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.apiserver.ApiServer;
 import io.kvorum.apiserver.handle.LocalPodStatuses;
+import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.membership.NodeRoles;
@@ -73,7 +74,10 @@ final class ServerNode {
         Kubelet kubelet = parts.started(
                 "kubelet", KubeletStartup.start(config, certificates, clients, runtime, taskRegistry, clock));
         api.showLocalPods(new LocalPodStatuses(kubelet::actualStatus, kubelet::waitingPods));
-        parts.started("node shutdown", new NodeShutdown(kubelet));
+        NodeVolumes volumes = parts.started(
+                "volume copies",
+                VolumeStartup.onNode(kubelet, clients.node(), serving.volumes().arbiterFor(name)));
+        parts.started("node shutdown", new NodeShutdown(kubelet, volumes));
         parts.started(
                 "volume backups",
                 BackupStartup.onNode(

@@ -6,6 +6,7 @@ import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.ServingNames;
+import io.kvorum.volumes.VolumeService;
 
 /** The components that serve requests on the API port. */
 record Serving(
@@ -15,4 +16,5 @@ record Serving(
         ServerComponent snapshots,
         ServingNames names,
         NodeRevocations revocations,
-        BackupStartup.Components backups) {}
+        BackupStartup.Components backups,
+        VolumeService volumes) {}

@@ -26,14 +26,15 @@ public record ClusterStatus(
         Snapshots snapshots,
         @Nullable Certificate nextExpiry,
         @Nullable Workloads workloads,
-        @Nullable BackupStatus backups) {
+        @Nullable BackupStatus backups,
+        List<VolumeStatus> volumes) {
     public ClusterStatus {
         problemDetails = List.copyOf(problemDetails);
         servers = List.copyOf(servers);
         nodes = List.copyOf(nodes);
     }
 
-    /** A status without backups. */
+    /** A status without backups and replicated volumes. */
     public ClusterStatus(
             Instant time,
             String reportedBy,
@@ -58,16 +59,25 @@ public record ClusterStatus(
                 snapshots,
                 nextExpiry,
                 workloads,
-                null);
+                null,
+                List.of());
     }
 
     ClusterStatus with(BackupStatus.Report report) {
+        return with(report.problems(), report.status(), volumes);
+    }
+
+    ClusterStatus with(VolumeStatus.Report report) {
+        return with(report.problems(), backups, report.volumes());
+    }
+
+    private ClusterStatus with(
+            List<HealthProblem> further, @Nullable BackupStatus newBackups, List<VolumeStatus> newVolumes) {
         return new ClusterStatus(
                 time,
                 reportedBy,
-                health == Health.HEALTHY && !report.problems().isEmpty() ? Health.DEGRADED : health,
-                Stream.concat(problemDetails.stream(), report.problems().stream())
-                        .toList(),
+                health == Health.HEALTHY && !further.isEmpty() ? Health.DEGRADED : health,
+                Stream.concat(problemDetails.stream(), further.stream()).toList(),
                 quorum,
                 servers,
                 nodes,
@@ -75,7 +85,8 @@ public record ClusterStatus(
                 snapshots,
                 nextExpiry,
                 workloads,
-                report.status());
+                newBackups,
+                newVolumes);
     }
 
     /** Returns one sentence for each problem. */

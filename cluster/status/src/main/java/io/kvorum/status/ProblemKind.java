@@ -4,6 +4,7 @@ import static io.kvorum.status.HealthProblem.Severity.CRITICAL;
 import static io.kvorum.status.HealthProblem.Severity.WARNING;
 
 import io.kvorum.status.HealthProblem.Severity;
+import java.util.stream.Stream;
 
 /** The kinds of {@link HealthProblem}. Scripts and alert routes match their IDs, so an ID must not change. */
 public enum ProblemKind {
@@ -51,6 +52,20 @@ public enum ProblemKind {
             "VolumeRestorePending",
             WARNING,
             "Start the node and connect the target, or run `k3s backup restore --cancel`."),
+    VOLUME_UNAVAILABLE(
+            "VolumeUnavailable",
+            CRITICAL,
+            "Start the nodes of both copies. If one is lost, see `k3s volume promote --help`."),
+    VOLUME_DEGRADED(
+            "VolumeDegraded",
+            WARNING,
+            "Start or add a node for the second copy, and follow it with `k3s volume list`."),
+    VOLUME_COPIES_DIFFERED(
+            "VolumeCopiesDiffered",
+            WARNING,
+            "Check the application's data and both disks, then run `k3s volume verify`."),
+    VOLUME_COPY_ORPHANED(
+            "VolumeCopyOrphaned", WARNING, "Recover or delete it; see docs/operating/replicated-volumes.md."),
     CERTIFICATE_EXPIRING("CertificateExpiring", WARNING, "Run `k3s doctor` on that server for the renewal steps."),
     /** A problem from a server of an earlier release, which reports only the message. */
     UNCLASSIFIED("Unclassified", WARNING, "Run `k3s doctor` on a server.");
@@ -67,6 +82,12 @@ public enum ProblemKind {
 
     public String id() {
         return id;
+    }
+
+    /** Returns true for the problems of replicated volumes, whose messages name claims. */
+    public static boolean isOfVolume(HealthProblem problem) {
+        return Stream.of(VOLUME_UNAVAILABLE, VOLUME_DEGRADED, VOLUME_COPIES_DIFFERED, VOLUME_COPY_ORPHANED)
+                .anyMatch(problem::is);
     }
 
     /** Returns a problem of this kind; see {@link HealthProblem} for the parameters. */

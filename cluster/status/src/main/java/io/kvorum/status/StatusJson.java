@@ -53,6 +53,7 @@ public final class StatusJson {
         json.set(
                 "backups",
                 status.backups() == null ? json.nullNode() : status.backups().json());
+        json.set("volumes", VolumeStatus.json(status.volumes()));
         return json;
     }
 
@@ -138,7 +139,8 @@ public final class StatusJson {
                 snapshots(json.path("snapshots")),
                 certificate(json.path("nextExpiry")),
                 workloads(json.path("workloads")),
-                BackupStatus.read(json.path("backups")));
+                BackupStatus.read(json.path("backups")),
+                VolumeStatus.read(json.path("volumes")));
     }
 
     /** Reads the problems of a status document of any release. */

@@ -65,7 +65,8 @@ public final class StatusService implements ServerComponent {
             ObjectSource objects,
             Supplier<SortedMap<String, String>> waitingPods,
             List<String> unsupportedSettings,
-            Callable<BackupStatus.Report> backups) {}
+            Callable<BackupStatus.Report> backups,
+            Callable<VolumeStatus.Report> volumes) {}
 
     /** @param snapshots supplies the state of this server's snapshots; empty with an external datastore */
     public StatusService(
@@ -97,10 +98,11 @@ public final class StatusService implements ServerComponent {
 
     private ClusterStatus collect(StatusCollector collector) {
         AsyncCall<BackupStatus.Report> backups = AsyncCall.start(server.backups());
+        AsyncCall<VolumeStatus.Report> volumes = AsyncCall.start(server.volumes());
         ClusterStatus collected = collector.collect();
-        return backups.within(collected.quorum().isPresent() ? PeerClient.RESPONSE_LIMIT : PeerClient.CONNECT_LIMIT)
-                .map(collected::with)
-                .orElse(collected);
+        Duration limit = collected.quorum().isPresent() ? PeerClient.RESPONSE_LIMIT : PeerClient.CONNECT_LIMIT;
+        ClusterStatus withVolumes = volumes.within(limit).map(collected::with).orElse(collected);
+        return backups.within(limit).map(withVolumes::with).orElse(withVolumes);
     }
 
     /** Returns the status, which is at most a second old. Blocks while it is collected. */

@@ -3,7 +3,9 @@ package io.kvorum.kubelet;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.http.Endpoint;
 import io.kvorum.kubelet.config.KubeletConfig;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +48,8 @@ public final class Kubelet implements AutoCloseable {
     private final PodNetworking network;
     private final PodRuntime podRuntime;
     private final ShutdownStack parts = new ShutdownStack();
+    private final Informer<Node> nodes;
+    private volatile Consumer<Node> ownNodeListener = _ -> {};
     private volatile Endpoint backups = exchange -> exchange.respond(503).close();
 
     /**
@@ -80,6 +85,12 @@ public final class Kubelet implements AutoCloseable {
                                 () -> runtime.cri().listContainers(Map.of()))),
                 hostName(),
                 clock);
+        this.nodes = context.proxyInformers().of(Node.class).onChange((_, node) -> {
+            if (node != null
+                    && node.getMetadata().getName().equals(config.identity().name())) {
+                ownNodeListener.accept(node);
+            }
+        });
         this.health = new HealthEndpoint(tasks);
         this.registration = parts.started("node registration", new NodeRegistration(context, tasks));
         this.network = parts.started("pod network", new PodNetworking(context, proxyClient, registration));
@@ -143,6 +154,24 @@ public final class Kubelet implements AutoCloseable {
     /** All nodes, from the cache; empty until the first list. */
     public List<Node> nodes() {
         return network.nodes();
+    }
+
+    public Optional<Node> findNode(String name) {
+        return nodes.find(ObjectKey.ofCluster(name));
+    }
+
+    /** Passes this node's Node to the listener, now and after each change. The listener must not block. */
+    public void onOwnNode(Consumer<Node> listener) {
+        ownNodeListener = listener;
+        findNode(context.nodeName()).ifPresent(listener);
+    }
+
+    public KubeletConfig config() {
+        return context.config();
+    }
+
+    public VolumeHost volumeHost() {
+        return podRuntime.volumeHost();
     }
 
     /** Creates the endpoint for backup jobs, and serves it to the kubelet API's authorized callers. */

@@ -49,6 +49,10 @@ class DirectionsTest {
         modules.put("http", Set.of("model"));
         modules.put("tunnel", Set.of("model", "http"));
         modules.put("restic", Set.of("model", "files", "http"));
+        modules.put("replication", Set.of());
+        modules.put("drbd", Set.of("model", "files", "replication", "client", "network", "kubelet"));
+        modules.put("replicatedstorage", Set.of("model", "replication", "client"));
+        modules.put("volumes", Set.of("model", "pki", "http", "replication", "supervisor", "membership", "status"));
         modules.put("spdy", Set.of("model"));
         modules.put("mvcc", Set.of("model"));
         modules.put("raft", Set.of("model"));
@@ -67,11 +71,11 @@ class DirectionsTest {
         modules.put("supervisor", Set.of("model", "files", "pki", "http", "tunnel"));
         modules.put("etcdserver", Set.of("model", "mvcc", "raft", "store", "engine", "snapshot", "http"));
         modules.put("client", Set.of("model", "http"));
-        modules.put("controllers", Set.of("model", "client"));
-        modules.put("scheduler", Set.of("model", "client"));
+        modules.put("controllers", Set.of("model", "replication", "client"));
+        modules.put("scheduler", Set.of("model", "replication", "client"));
         modules.put("cri", Set.of("model"));
         modules.put("network", Set.of("model", "files", "client"));
-        modules.put("kubelet", Set.of("model", "files", "client", "http", "cri", "network"));
+        modules.put("kubelet", Set.of("model", "replication", "files", "client", "http", "cri", "network"));
         modules.put("volumebackup", Set.of("model", "files", "http", "restic", "client", "cri", "kubelet"));
         modules.put("serverconnection", Set.of("model", "files", "http", "tunnel"));
         modules.put("localpath", Set.of("model", "client"));
@@ -180,6 +184,7 @@ class DirectionsTest {
                         "pki",
                         "http",
                         "restic",
+                        "replication",
                         "mvcc",
                         "store",
                         "snapshot",
@@ -227,6 +232,7 @@ class DirectionsTest {
                         "status",
                         "notifications",
                         "backups",
+                        "volumes",
                         "server"));
         modules.put(
                 "testcluster",

@@ -56,6 +56,15 @@ record StatusText(ClusterStatus status) {
             rows.add(List.of("Restore test:", restoreTest()));
         }
         Optional.ofNullable(status.backups()).ifPresent(backups -> rows.add(List.of("Backups:", backups(backups))));
+        if (!status.volumes().isEmpty()) {
+            long redundant = status.volumes().stream()
+                    .filter(volume -> volume.currentCopies() == 2)
+                    .count();
+            rows.add(List.of(
+                    "Volumes:",
+                    "%d of %d with two current copies"
+                            .formatted(redundant, status.volumes().size())));
+        }
         rows.add(List.of("Next expiry:", certificate()));
         String retrying = status.servers().stream()
                 .flatMap(server -> retrying(server).stream())
@@ -188,7 +197,7 @@ record StatusText(ClusterStatus status) {
         return rows;
     }
 
-    private static List<String> table(List<List<String>> rows) {
+    static List<String> table(List<List<String>> rows) {
         int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {
@@ -226,7 +235,7 @@ record StatusText(ClusterStatus status) {
                 : count(duration.toSeconds(), "second");
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         double value = bytes / 1024.0;
         int unit = 0;
         while (value >= 1024 && unit < SIZE_UNITS.size() - 1) {

@@ -182,7 +182,7 @@ public final class ServerOptions {
     static final Option<String> DISABLE = COMPONENTS
             .flag("disable", LIST)
             .help(
-                    "Packaged components to disable: coredns, traefik, servicelb, local-storage, metrics-server, runtimes, or a manifest in server/manifests");
+                    "Packaged components to disable: coredns, traefik, servicelb, local-storage, replicated-storage, metrics-server, runtimes, or a manifest in server/manifests");
     static final Option<Boolean> DISABLE_SCHEDULER =
             COMPONENTS.flag("disable-scheduler", BOOLEAN).help("Disable the scheduler");
     static final Option<Boolean> DISABLE_CLOUD_CONTROLLER = COMPONENTS

@@ -9,6 +9,7 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.supervisor.ServerComponent;
+import io.kvorum.volumes.VolumeService;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.InstantSource;
 
@@ -22,6 +23,7 @@ public record ServerContext(
         EventRecorder events,
         ServerComponent snapshots,
         Backups backups,
+        VolumeService volumes,
         PrometheusRegistry metrics,
         TaskRegistry tasks,
         InstantSource clock) {}

@@ -36,7 +36,8 @@ final class StatusStartup {
                         context.api()::waitingPods,
                         UnsupportedSettings.parse(
                                 config.node().startAnnotations().getOrDefault(UnsupportedSettings.ANNOTATION, "")),
-                        context.backups()::report),
+                        context.backups()::report,
+                        context.volumes()::report),
                 probe(context, datastore),
                 () -> context.snapshots() instanceof Snapshots snapshots
                         ? Optional.of(snapshots.health())

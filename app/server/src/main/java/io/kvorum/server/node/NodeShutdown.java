@@ -1,5 +1,6 @@
 package io.kvorum.server.node;
 
+import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.network.Command;
@@ -25,8 +26,10 @@ public final class NodeShutdown implements AutoCloseable {
     private static final Duration MARGIN = Duration.ofSeconds(90);
 
     private final Kubelet kubelet;
+    private final NodeVolumes volumes;
 
-    public NodeShutdown(Kubelet kubelet) {
+    public NodeShutdown(Kubelet kubelet, NodeVolumes volumes) {
+        this.volumes = volumes;
         this.kubelet = kubelet;
     }
 
@@ -41,6 +44,7 @@ public final class NodeShutdown implements AutoCloseable {
         try {
             kubelet.shutDown();
             LOG.atInfo().log("all pods are stopped");
+            volumes.shutDown();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

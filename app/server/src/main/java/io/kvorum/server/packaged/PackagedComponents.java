@@ -8,6 +8,7 @@ import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.ingress.TraefikController;
 import io.kvorum.localpath.LocalStorage;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.replicatedstorage.ReplicatedStorage;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.KubeletStartup;
@@ -15,6 +16,7 @@ import io.kvorum.servicelb.LoadBalancerSettings;
 import io.kvorum.servicelb.PortReservations;
 import io.kvorum.servicelb.ServiceLoadBalancer;
 import java.nio.file.Files;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -44,6 +46,10 @@ public final class PackagedComponents {
             tasks.started(LocalStorage.NAME, new LocalStorage(client, informers, directory, host, clock))
                     .start();
         }
+        // Existing volumes need the controllers for their failover. Whoever disables local-storage expects no
+        // StorageClass.
+        tasks.started(ReplicatedStorage.NAME, new ReplicatedStorage(client, informers, host, new SecureRandom(), clock))
+                .start(isWanted(ReplicatedStorage.NAME) && isWanted(LocalStorage.NAME));
         if (isWanted(ServiceLoadBalancer.NAME)) {
             tasks.started(ServiceLoadBalancer.NAME, new ServiceLoadBalancer(client, informers, offer(), host, clock))
                     .start();

@@ -1,8 +1,12 @@
 package io.kvorum.backups.node;
 
 import io.kvorum.model.Quantity;
+import io.kvorum.replication.ReplicatedVolume;
+import io.kvorum.replication.VolumePaths;
 import io.kvorum.restic.job.NodeJob;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -10,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A PersistentVolume of the local-path provisioner. It is part of the manifest's format.
+ * A local-path volume, or a replicated one on its owner's node. It is part of the manifest's format.
  *
  * @param object the PersistentVolume as JSON, without the fields that the API server sets
  * @param excluded true if its claim opts out of backups
@@ -33,12 +37,14 @@ public record LocalVolume(
                 spec.path(spec.has("local") ? "local" : "hostPath").path("path").asString("");
         boolean isDiscarded = object.at("/status/phase").asString("").equals("Released")
                 && spec.path("persistentVolumeReclaimPolicy").asString("").equals("Delete");
+        boolean isMigrationTarget = spec.at("/claimRef/name").asString("").endsWith(ReplicatedVolume.MIGRATING);
         if (path.isEmpty()
+                || isMigrationTarget
                 || isDiscarded
-                || !metadata.path("annotations")
-                        .path("pv.kubernetes.io/provisioned-by")
-                        .asString("")
-                        .equals("rancher.io/local-path")) {
+                || !List.of("rancher.io/local-path", ReplicatedVolume.PROVISIONER)
+                        .contains(metadata.path("annotations")
+                                .path("pv.kubernetes.io/provisioned-by")
+                                .asString(""))) {
             return Optional.empty();
         }
         var volume = new NodeJob.Volume(
@@ -50,9 +56,18 @@ public record LocalVolume(
                 Quantity.parse(spec.at("/capacity/storage").asString("0"))
                         .amount()
                         .longValue());
-        String node = metadata.path("annotations")
-                .path(NODE)
-                .asString(spec.path("nodeAffinity").findPath("values").path(0).asString(""));
+        String node = metadata.path("labels").has(ReplicatedVolume.PROVISIONER)
+                ? ReplicatedVolume.of(object)
+                        .map(found -> found.record().owner().node())
+                        .orElse(metadata.path("annotations")
+                                .path(ReplicatedVolume.FILL_ON)
+                                .asString(""))
+                : metadata.path("annotations")
+                        .path(NODE)
+                        .asString(spec.path("nodeAffinity")
+                                .findPath("values")
+                                .path(0)
+                                .asString(""));
         Instant created = metadata.path("creationTimestamp")
                 .stringValueOpt()
                 .map(Instant::parse)
@@ -69,6 +84,10 @@ public record LocalVolume(
                 .put("kind", kind);
         copy.withObjectProperty("metadata").retain("name", "namespace", "labels", "annotations");
         return copy;
+    }
+
+    public boolean hasCopies() {
+        return Path.of(volume.path()).startsWith(VolumePaths.LINKS);
     }
 
     public ObjectNode json() {

@@ -100,7 +100,7 @@ public final class RestorePlanner {
                                 && each.volume().claimKey().equals(wanted))
                         .findFirst()
                         .orElseThrow(() -> new BackupFailed(
-                                "the claim %s has no local-path volume; restore under another name with --to-claim"
+                                "the claim %s has no local-path or replicated volume; restore under another name with --to-claim"
                                         .formatted(wanted))));
     }
 

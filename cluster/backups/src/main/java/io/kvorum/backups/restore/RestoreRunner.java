@@ -76,7 +76,16 @@ final class RestoreRunner {
                                 opened.started(
                                         "backup target", parts.catalogues().open(new BackupTarget(target))));
                     }
-                    assignments.put(request, assignment(request, catalogues.get(target)));
+                    NodeJobs.Assignment assignment = assignment(request, catalogues.get(target));
+                    String owner = request.destination().hasCopies()
+                            ? new ReplicatedDestination(parts.api(), request.destination())
+                                    .prepare(request, parts.site())
+                            : node;
+                    if (owner.equals(node)) {
+                        assignments.put(request, assignment);
+                    } else {
+                        downloaded(request.on(owner), "the replicated volume is mounted on node " + owner);
+                    }
                 } catch (IOException | RuntimeException e) { // affects only this request
                     downloaded(request, BackupFailed.describe(e));
                 }
@@ -149,6 +158,7 @@ final class RestoreRunner {
 
     private void movePods(RestoreRequest request) throws IOException {
         List<JsonNode> pods = request.destination().volume().isShared()
+                        || request.destination().hasCopies()
                 ? List.of()
                 : objects.podsElsewhere(request.destination(), request.node());
         List<String> replacements = Stream.concat(
@@ -177,7 +187,12 @@ final class RestoreRunner {
                                 progress)
                         .stream()
                         .allMatch(result -> result.error().isEmpty())) {
-            requests.forEach(request -> parts.queue().update(queue -> queue.without(request)));
+            for (RestoreRequest request : requests) {
+                if (request.destination().hasCopies() && request.options().createsClaim()) {
+                    new ReplicatedDestination(parts.api(), request.destination()).deleteIfIncomplete();
+                }
+                parts.queue().update(queue -> queue.without(request));
+            }
         } else {
             problems.add("node %s has not deleted the restore's temporary directories yet".formatted(node));
         }

@@ -2,6 +2,7 @@ package io.kvorum.backups.restore;
 
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
+import io.kvorum.replication.VolumePaths;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,9 +34,11 @@ record VolumeObjects(ClusterApi api) {
         spec.withObjectProperty(spec.has("local") ? "local" : "hostPath")
                 .put(
                         "path",
-                        Path.of(saved.volume().path())
-                                .resolveSibling(directory.length() > MAX_DIRECTORY_NAME ? name : directory)
-                                .toString());
+                        saved.hasCopies()
+                                ? VolumePaths.data(name).toString()
+                                : Path.of(saved.volume().path())
+                                        .resolveSibling(directory.length() > MAX_DIRECTORY_NAME ? name : directory)
+                                        .toString());
         pending.ifPresent(existing -> spec.put(
                         "storageClassName",
                         existing.at("/spec/storageClassName").asString(""))
@@ -68,6 +71,10 @@ record VolumeObjects(ClusterApi api) {
     /** Creates the PersistentVolume for this node. A volume's node affinity is immutable, so one for another node is deleted first. */
     void place(LocalVolume volume, SiteInventory.SiteNode node) throws IOException {
         String path = VOLUMES + "/" + volume.volume().name();
+        if (volume.hasCopies()) {
+            new ReplicatedDestination(api, volume).complete();
+            return;
+        }
         Optional<ObjectNode> live = api.find(path);
         if (live.isPresent()) {
             if (volume.volume().isShared()

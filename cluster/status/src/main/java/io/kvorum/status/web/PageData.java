@@ -87,12 +87,15 @@ final class PageData {
                 .map(PageData::messageWithoutNames)
                 .distinct()
                 .forEach(messages::add);
-        return copy.without("problemDetails");
+        return copy.without(List.of("problemDetails", "volumes"));
     }
 
     private static String messageWithoutNames(HealthProblem problem) {
         if (problem.is(ProblemKind.WORKLOAD_UNAVAILABLE)) {
             return "At least one workload has no available pod.";
+        }
+        if (ProblemKind.isOfVolume(problem)) {
+            return "At least one replicated volume needs attention.";
         }
         return problem.is(ProblemKind.PODS_AWAIT_QUORUM) ? "Pods wait for the quorum." : problem.message();
     }
@@ -114,7 +117,9 @@ final class PageData {
                 full.datastore(),
                 full.snapshots(),
                 full.nextExpiry(),
-                full.workloads());
+                full.workloads(),
+                null,
+                full.volumes());
         return StatusJson.write(bounded)
                 .put("nodeCount", full.nodes().size())
                 .put(

@@ -139,7 +139,18 @@ const nodeRow = (node, status) => [
   node.version,
 ];
 
+const VOLUME_TONES = {Healthy: 'good', Degraded: 'warn', Unavailable: 'bad'};
+
+const copyText = ({node, current, activity, percent}) => `${node} (${current ? '' : 'stale, '}${activity}${percent ? ` ${percent}%` : ''})`;
+
+function showVolumes(volumes = []) {
+  byId('volumes').hidden = volumes.length === 0;
+  show('volumes', heading('Replicated volumes'), table(['Claim', 'State', 'Copies'], volumes.map(volume =>
+    [volume.claim || volume.name, state(VOLUME_TONES[volume.state] ?? 'unknown', volume.state), volume.copies.map(copyText).join(', ')])));
+}
+
 function showStatus(status) {
+  showVolumes(status.volumes);
   ['facts', 'servers', 'nodes'].forEach(id => byId(id).hidden = !status.health);
   if (!status.health) {
     show('health', banner('unknown', 'Unknown', status.pending ? 'Collecting the status…' : 'The server failed to collect the status. See its log.'));
@@ -265,7 +276,7 @@ function showView(id) {
 function showSignIn(reason) {
   lastUpdate = undefined;
   showView('sign-in');
-  ['source', 'health', 'facts', 'servers', 'nodes', 'charts', 'workloads', 'events'].forEach(id => show(id));
+  ['source', 'health', 'facts', 'servers', 'nodes', 'volumes', 'charts', 'workloads', 'events'].forEach(id => show(id));
   show('sign-in-error', reason && `Access denied: ${reason}.`);
   document.title = 'Sign in · Kvorum status';
 }

@@ -11,6 +11,8 @@ import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.replication.ReplicatedVolume;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -103,7 +105,7 @@ public final class VolumePhases extends KeyedController {
                 && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())
                 && (unboundAtStart.contains(volume.getMetadata().getUid())
                         || VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)
-                                .filter(LOCAL_PATH::equals)
+                                .filter(List.of(LOCAL_PATH, ReplicatedVolume.PROVISIONER)::contains)
                                 .isPresent());
     }
 

@@ -10,6 +10,7 @@ import io.kvorum.client.objects.NodeSelectors;
 import io.kvorum.client.volume.PodClaims;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.client.volume.VolumeMatch;
+import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.NetworkDisks;
 import io.kvorum.scheduler.state.NodeInfo;
@@ -33,6 +34,7 @@ final class VolumeFilters {
     static final String LIMIT_EXCEEDED = "node(s) exceed max volume count";
 
     private static final List<String> UNREACHABLE = List.of("node(s) didn't match PersistentVolume's node affinity");
+    private static final List<String> NO_COPY = List.of("node(s) had no current copy of a replicated volume");
     private static final Optional<String> UNBOUND = Optional.of("pod has unbound immediate PersistentVolumeClaims");
     private static final int NODES_NAMED = 5;
 
@@ -120,6 +122,10 @@ final class VolumeFilters {
                     .ifPresent(required ->
                             filters.add(node -> NodeTerms.matches(required, node) ? List.of() : UNREACHABLE));
             VolumeZones.addTo(filters, volume);
+            ReplicatedVolume.of(
+                            volume.getMetadata().getName(), volume.getMetadata().getAnnotations())
+                    .ifPresent(replicated ->
+                            filters.add(node -> replicated.isAvailableOn(node.name()) ? List.of() : NO_COPY));
             disks.addAll(NetworkDisks.of(volume));
         }
         DelayedBindingFilter.addTo(filters, claims, volumes);

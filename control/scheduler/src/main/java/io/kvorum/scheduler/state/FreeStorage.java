@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.LabelSelectors;
+import io.kvorum.replication.ReplicatedVolume;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ public final class FreeStorage {
         }
     }
 
-    private final Set<String> reportingDrivers = new HashSet<>();
+    private final Set<String> reportingDrivers = new HashSet<>(Set.of(ReplicatedVolume.PROVISIONER));
     private final Map<ObjectKey, Report> reports = new HashMap<>();
     private final LabelIndex<Report> byNodeLabel = new LabelIndex<>();
 

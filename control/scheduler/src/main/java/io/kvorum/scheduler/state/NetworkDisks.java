@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.kvorum.client.volume.DriverVolumeNames;
 import io.kvorum.client.volume.FibreChannelNames;
+import io.kvorum.client.volume.VolumeAnnotations;
+import io.kvorum.replication.ReplicatedVolume;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The iSCSI and Fibre Channel disks that the pods of each node use. Mounting a file system on two nodes corrupts it, and there is no
+ * The iSCSI, Fibre Channel and replicated disks that the pods of each node use. Mounting a file system on two nodes corrupts it, and there is no
  * driver that restricts such a disk to one node. Not thread-safe.
  */
 public final class NetworkDisks {
@@ -59,6 +61,9 @@ public final class NetworkDisks {
             uses.add(new Use(iscsi(disk.getIqn(), disk.getLun()), isWriting(disk.getReadOnly()), isShared));
         }
         addFibreChannel(volume.getSpec().getFc(), isShared, uses);
+        if (VolumeAnnotations.of(volume, ReplicatedVolume.RECORD).isPresent()) {
+            uses.add(new Use(volume.getMetadata().getName(), true, false));
+        }
         return uses;
     }
 

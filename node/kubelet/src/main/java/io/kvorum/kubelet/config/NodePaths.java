@@ -99,6 +99,11 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return agent.resolveSibling("storage");
     }
 
+    /** The copies of replicated volumes. */
+    public Path replicatedVolumes() {
+        return agent.resolveSibling("replicated");
+    }
+
     /** Records which namespaces may use the images that were pulled with credentials. */
     public Path imagePullRecords() {
         return agent.resolve("image-pulls");

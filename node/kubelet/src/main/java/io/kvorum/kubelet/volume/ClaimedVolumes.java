@@ -19,12 +19,14 @@ import io.kvorum.kubelet.iscsi.IscsiDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sets up the persistent volumes of claims: local, network and CSI volumes. Thread-safe. */
 final class ClaimedVolumes {
     private static final String REASON = "FailedMount";
+    private static final Duration REPLICATED_TIMEOUT = Duration.ofSeconds(15);
 
     private final ClusterObjects objects;
     private final CsiMounter ofDrivers;
@@ -80,6 +82,7 @@ final class ClaimedVolumes {
                     pod, new CsiMounter.MountedVolume(place, !disk.fileSystem().readOnly() && !use.readOnly()));
         }
         Path place = placeOf(volume);
+        ReplicatedMounts.await(place, REPLICATED_TIMEOUT);
         if (isMadeBefore(volume)) {
             requireDirectory(volume, place);
         }
@@ -191,7 +194,11 @@ final class ClaimedVolumes {
         if (volume.getSpec().getFc() != null) {
             return mount(pod, volume, fibreChannelDisk(volume));
         }
-        return volume.getSpec().getIscsi() != null ? disk(pod, volume) : placeOf(volume);
+        if (volume.getSpec().getIscsi() != null) {
+            return disk(pod, volume);
+        }
+        ReplicatedMounts.await(placeOf(volume), Duration.ZERO);
+        return placeOf(volume);
     }
 
     private ClaimedVolume claimed(Pod pod, String claimName) {

@@ -3,8 +3,12 @@ package io.kvorum.kubelet.volume;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.volume.LocalPathConfig;
+import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -41,6 +45,12 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
 
     /** Finds the storage path of a volume's directory, and rejects symbolic links below that path. */
     public LocalPathDirectory locate(Path path) throws IOException {
+        if (path.startsWith(VolumePaths.LINKS)) {
+            ReplicatedMounts.await(path, Duration.ofSeconds(45));
+            Path mount = Files.readSymbolicLink(Objects.requireNonNull(path.getParent()));
+            return LocalPathDirectory.below(
+                    mount.toString(), mount.resolve(VolumePaths.DATA).toString());
+        }
         Path root = path.getParent();
         if (path.startsWith(standard)) {
             root = standard;

@@ -36,7 +36,7 @@ public final class KernelSocket implements AutoCloseable {
         return forNetlink(0);
     }
 
-    static KernelSocket forNetlink(int protocol) {
+    public static KernelSocket forNetlink(int protocol) {
         return new KernelSocket(AF_NETLINK, protocol);
     }
 

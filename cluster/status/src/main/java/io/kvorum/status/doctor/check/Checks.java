@@ -90,6 +90,7 @@ public final class Checks {
                                         server.url().getPort())),
                 notingUnreachableServers(HostChecks.snapshots(without(reachable(facts.hosts()), "witness"))),
                 BackupCheck.judge(local.name(), facts.status()),
+                VolumeCheck.judge(local.name(), facts.status()),
                 WebhookCheck.judge(local.name(), facts.webhooks()),
                 PlacementCheck.judge(local.name(), facts.placement(), facts.nodeList()),
                 WorkloadCheck.judge(local.name(), facts.status()));

@@ -1,0 +1,142 @@
+package io.kvorum.replicatedstorage;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.objects.HostOutage;
+import io.kvorum.client.objects.NodeState;
+import io.kvorum.client.objects.PodState;
+import io.kvorum.replication.Copy;
+import io.kvorum.replication.CopyReport.Activity;
+import io.kvorum.replication.ReplicatedVolume;
+import io.kvorum.replication.VolumeRecord;
+import io.kvorum.replication.VolumeSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides where one volume and its pods move. Its timers are monotonic, and start again with each leader. One thread at a time. */
+final class CopyFailover {
+    /** Allows for a restart or an upgrade of Kvorum, and for a deleted Node that registers again. */
+    private static final Duration ABSENCE = Duration.ofMinutes(1);
+
+    private final StorageContext context;
+    private final RandomGenerator random;
+    private final LongSupplier nanoTime;
+    private Map<String, Long> sinceNanos = new HashMap<>();
+    private Map<String, Long> previousNanos = Map.of();
+
+    CopyFailover(StorageContext context, RandomGenerator random, LongSupplier nanoTime) {
+        this.context = context;
+        this.random = random;
+        this.nanoTime = nanoTime;
+    }
+
+    boolean isWaiting() {
+        return !sinceNanos.isEmpty();
+    }
+
+    /** Deletes the pods on nodes that have lost the volume, and returns the desired placement. */
+    VolumeSpec.Placement reconcile(ReplicatedVolume volume, ClassSettings settings, List<Pod> pods) {
+        previousNanos = sinceNanos;
+        sinceNanos = new HashMap<>();
+        Map<Boolean, List<Pod>> byAccess = pods.stream()
+                .filter(pod -> PodState.isScheduled(pod) && !PodState.isFinished(pod))
+                .collect(Collectors.partitioningBy(
+                        pod -> volume.isAvailableOn(pod.getSpec().getNodeName())));
+        List<String> podNodes = byAccess.getOrDefault(true, List.of()).stream()
+                .map(pod -> pod.getSpec().getNodeName())
+                .distinct()
+                .toList();
+        Copy replacement = replacement(volume, settings, pods).orElse(null);
+        var placement = new VolumeSpec.Placement(
+                podNodes.size() == 1 ? podNodes.getFirst() : "",
+                isOwnerLost(volume) ? volume.record().owner().node() : "",
+                replacement == null ? "" : volume.record().peer().map(Copy::id).orElse(""),
+                replacement);
+        if (!volume.record().isRecovering()) {
+            byAccess.getOrDefault(false, List.of()).forEach(pod -> evict(pod, volume));
+        }
+        return placement;
+    }
+
+    /** The pod cannot write any more, so even a StatefulSet may replace it without its kubelet's confirmation. */
+    private void evict(Pod pod, ReplicatedVolume volume) {
+        boolean hasStarted = !PodState.phase(pod).equals("Pending");
+        // A pod whose template names its node is created there again at once.
+        if (PodState.isDeleting(pod)
+                || (StorageContext.hasController(pod)
+                        && (hasStarted || hasLasted(pod.getMetadata().getUid(), Duration.ofSeconds(10))))) {
+            if (context.api().deleteNow(pod)) {
+                context.events()
+                        .warning(
+                                pod,
+                                "VolumeFailover",
+                                "Deleted the pod, because the replicated volume %s is now on node %s"
+                                        .formatted(
+                                                volume.name(),
+                                                volume.record().owner().node()));
+            }
+        }
+    }
+
+    private boolean isOwnerLost(ReplicatedVolume volume) {
+        Copy owner = volume.record().owner();
+        return volume.record()
+                        .peer()
+                        .filter(Copy::isCurrent)
+                        .flatMap(peer -> context.node(peer.node()))
+                        .filter(NodeState::isReady)
+                        .isPresent()
+                && context.node(owner.node()).map(HostOutage::isUnknown).orElse(true)
+                && hasLasted("lost " + owner.id(), ABSENCE);
+    }
+
+    private Optional<Copy> replacement(ReplicatedVolume volume, ClassSettings settings, List<Pod> pods) {
+        VolumeRecord record = volume.record();
+        Optional<Copy> peer =
+                record.peer().filter(copy -> volume.report(copy.id()).activity() != Activity.MISSING);
+        if (peer.isPresent() && !isLost(peer.get(), volume, settings)) {
+            return Optional.empty();
+        }
+        List<String> excluded = Stream.concat(Stream.of(record.owner()), peer.stream())
+                .map(Copy::node)
+                .toList();
+        return volume.spec()
+                .replacementFor(record)
+                .or(() -> new CopyPlacement(
+                                context, settings.in(volume.spec().storage().volumeGroup()), context.replicated())
+                        .select(volume.spec().sizeBytes(), pods, excluded)
+                        .map(node -> Copy.on(node, false, random)));
+    }
+
+    private boolean isLost(Copy peer, ReplicatedVolume volume, ClassSettings settings) {
+        Optional<Node> node = context.node(peer.node());
+        if (node.isEmpty()) {
+            return hasLasted("deleted " + peer.id(), ABSENCE);
+        }
+        boolean isUseful = NodeState.isReady(node.get())
+                && (peer.isCurrent() || volume.report(peer.id()).activity() == Activity.RESYNCHRONIZING);
+        // While the owner is away, the peer cannot become current.
+        boolean hasOwner = context.node(volume.record().owner().node())
+                        .filter(NodeState::isReady)
+                        .isPresent()
+                && volume.ownerReport().isMounted();
+        return !isUseful
+                && hasOwner
+                && !settings.replaceAfter().isZero()
+                && hasLasted("away " + peer.id(), settings.replaceAfter());
+    }
+
+    /** A condition's time starts again after a run that does not ask for it. */
+    private boolean hasLasted(String condition, Duration time) {
+        long now = nanoTime.getAsLong();
+        return now - sinceNanos.computeIfAbsent(condition, _ -> previousNanos.getOrDefault(condition, now))
+                >= time.toNanos();
+    }
+}

@@ -1,0 +1,187 @@
+package io.kvorum.cli.status;
+
+import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.model.OperatorError;
+import io.kvorum.server.host.Logging;
+import io.kvorum.status.VolumeStatus;
+import io.kvorum.volumes.VolumeClient;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code volume}: shows and operates replicated volumes. */
+@Command(
+        name = "volume",
+        mixinStandardHelpOptions = true,
+        description = "List, verify and recover replicated volumes, or migrate a claim to one.",
+        subcommands = {
+            VolumeCommand.ListVolumes.class,
+            VolumeCommand.Verify.class,
+            VolumeCommand.Promote.class,
+            VolumeCommand.Migrate.class
+        })
+public final class VolumeCommand implements Runnable {
+    private static final String CLAIM = "The claim as NAMESPACE/NAME, or its PersistentVolume";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    /** The options of all subcommands. */
+    abstract static class Operation implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Option(
+                names = {"-d", "--data-dir"},
+                defaultValue = NodeSettings.DATA_DIR,
+                description = "Data directory (default: ${DEFAULT-VALUE})")
+        private Path dataDirectory;
+
+        @Option(
+                names = {"-s", "--server"},
+                defaultValue = "https://127.0.0.1:6443",
+                description = "URL of the server (default: ${DEFAULT-VALUE})")
+        private URI server;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            Logging.start(false);
+            run(
+                    new VolumeClient(dataDirectory.resolve("server"), server),
+                    spec.commandLine().getOut());
+            return 0;
+        }
+
+        abstract void run(VolumeClient client, PrintWriter out) throws InterruptedException;
+    }
+
+    /** {@code volume list}. */
+    @Command(
+            name = "list",
+            aliases = "ls",
+            mixinStandardHelpOptions = true,
+            description = "Show each replicated volume's copies and their progress.")
+    static final class ListVolumes extends Operation {
+        @Option(
+                names = {"-o", "--output"},
+                description = "Output format: table, json or yaml")
+        private String output = "";
+
+        @Override
+        void run(VolumeClient client, PrintWriter out) {
+            OutputFormat format = OutputFormat.of(output);
+            JsonNode volumes = client.call("list", Map.of());
+            if (format != OutputFormat.TABLE || volumes.isEmpty()) {
+                out.println(format == OutputFormat.TABLE ? "No replicated volumes." : format.text(volumes));
+                return;
+            }
+            List<List<String>> rows = new ArrayList<>(List.of(List.of("CLAIM", "SIZE", "STATE", "COPIES", "MESSAGE")));
+            for (VolumeStatus volume : VolumeStatus.read(volumes)) {
+                rows.add(List.of(
+                        volume.claim().isEmpty() ? volume.name() : volume.claim(),
+                        StatusText.size(volume.sizeBytes()),
+                        volume.state(),
+                        volume.copies().stream()
+                                .map(VolumeStatus.CopyStatus::describe)
+                                .collect(Collectors.joining(", ")),
+                        volume.message()));
+            }
+            StatusText.table(rows).forEach(out::println);
+        }
+    }
+
+    /** {@code volume verify}. */
+    @Command(
+            name = "verify",
+            mixinStandardHelpOptions = true,
+            description = "Start comparing the two copies of a volume.")
+    static final class Verify extends Operation {
+        @Parameters(paramLabel = "CLAIM", description = CLAIM)
+        private String claim = "";
+
+        @Override
+        void run(VolumeClient client, PrintWriter out) {
+            out.println(client.call("verify", Map.of("volume", claim)).asString());
+        }
+    }
+
+    /** {@code volume promote}. */
+    @Command(
+            name = "promote",
+            mixinStandardHelpOptions = true,
+            description = "Start an unavailable volume from one copy, and discard the other. This can lose writes.")
+    static final class Promote extends Operation {
+        @Parameters(paramLabel = "CLAIM", description = CLAIM)
+        private String claim = "";
+
+        @Option(names = "--node", required = true, description = "Node with the copy to keep")
+        private String node = "";
+
+        @Option(
+                names = "--accept-data-loss",
+                description = "Proceed; without this, the command only states the possible loss")
+        private boolean acceptsLoss;
+
+        @Override
+        void run(VolumeClient client, PrintWriter out) {
+            out.println(client.call(
+                            "promote",
+                            Map.of("volume", claim, "node", node, "acceptDataLoss", Boolean.toString(acceptsLoss)))
+                    .asString());
+        }
+    }
+
+    /** {@code volume migrate}. */
+    @Command(
+            name = "migrate",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Move a local-path claim to a replicated volume. Its pods are stopped while the data is copied.")
+    static final class Migrate extends Operation {
+        private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+        private static final Duration DEADLINE = Duration.ofDays(1);
+
+        @Parameters(paramLabel = "CLAIM", description = CLAIM)
+        private String claim = "";
+
+        @Option(names = "--storage-class", description = "New StorageClass (default: ${DEFAULT-VALUE})")
+        private String storageClass = "replicated";
+
+        @Override
+        void run(VolumeClient client, PrintWriter out) throws InterruptedException {
+            String previous = client.call("migrate", Map.of("volume", claim, "class", storageClass))
+                    .asString();
+            out.println("Migrating " + claim + ". The cluster continues if this command is interrupted.");
+            long start = System.nanoTime();
+            while (!client.call("migrated", Map.of("volume", previous)).asBoolean()) {
+                if (System.nanoTime() - start > DEADLINE.toNanos()) {
+                    throw new OperatorError("the migration has not finished; see k3s volume list");
+                }
+                Thread.sleep(POLL_INTERVAL);
+            }
+            out.printf(
+                    "Done. Set storageClassName: %s in the claim's manifest. The previous data is kept; to delete it, run:%n",
+                    storageClass);
+            out.printf(
+                    "  kubectl patch pv %s -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'%n", previous);
+        }
+    }
+}

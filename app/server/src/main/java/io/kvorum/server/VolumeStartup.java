@@ -1,0 +1,36 @@
+package io.kvorum.server;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.drbd.DrbdHost;
+import io.kvorum.drbd.NodeVolumes;
+import io.kvorum.kubelet.Kubelet;
+import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.replication.Arbiter;
+import io.kvorum.server.node.KubeletStartup;
+
+/** Starts a node's replicated volumes. */
+final class VolumeStartup {
+    private VolumeStartup() {}
+
+    /** @param client authenticates as the node */
+    static NodeVolumes onNode(Kubelet kubelet, KubernetesClient client, Arbiter arbiter) {
+        KubeletConfig config = kubelet.config();
+        var host = new DrbdHost(
+                config.identity().name(),
+                config.paths().replicatedVolumes(),
+                KubeletStartup.bundledPrograms(),
+                arbiter,
+                kubelet::findNode,
+                kubelet.volumeHost().roots(),
+                config.network()
+                        .overlay()
+                        .filter(flannel -> flannel.backend() == OverlayConfig.Backend.WIREGUARD)
+                        .isPresent());
+        var volumes = new NodeVolumes(host, new ObjectApi(client));
+        kubelet.onOwnNode(volumes::nodeChanged);
+        volumes.startIfUsed();
+        return volumes;
+    }
+}

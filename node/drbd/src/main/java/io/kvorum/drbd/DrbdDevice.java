@@ -1,0 +1,238 @@
+package io.kvorum.drbd;
+
+import io.kvorum.files.Directories;
+import io.kvorum.replication.DeviceState;
+import io.kvorum.replication.VolumePaths;
+import io.kvorum.replication.VolumeSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The DRBD device of one copy. Its state is in the kernel and in /run, so it outlasts this process. Every method can be repeated after an
+ * interruption. The methods that use the storage run on one thread at a time.
+ */
+final class DrbdDevice {
+    /** The generation of an all-zero device. The first two copies start with it, so only written blocks are synchronized. */
+    private static final long BLANK_GENERATION = 0x4B564F52554D0000L;
+
+    private static final long NO_GENERATION = 4;
+    private static final int UP_TO_DATE = 0x11;
+
+    private static final long DATA_BYTES_PER_BITMAP_BYTE = 32_768;
+
+    private final HostPrograms programs;
+    private final CopyDirectory copy;
+    private final VolumeSpec.Storage settings;
+    private final BackingStorage storage;
+    private final int minor;
+    private final String resource;
+    private final Path runtime;
+
+    DrbdDevice(HostPrograms programs, CopyDirectory copy, VolumeSpec.Storage settings) {
+        this.programs = programs;
+        this.copy = copy;
+        this.settings = settings;
+        this.storage = settings.volumeGroup().isEmpty()
+                ? new BackingFiles(copy.path())
+                : new LogicalVolumes(settings.volumeGroup(), copy.key());
+        this.minor = settings.number();
+        this.resource = "kvorum-" + minor;
+        this.runtime = VolumePaths.RUN.resolve("devices/" + minor);
+    }
+
+    int minor() {
+        return minor;
+    }
+
+    Path path() {
+        return Path.of("/dev/drbd" + minor);
+    }
+
+    /** After a restore, the number may still belong to a copy of another volume. */
+    boolean isReserved() {
+        return Files.exists(runtime.resolve(copy.key()));
+    }
+
+    Optional<DeviceStatus> status() throws IOException {
+        return isReserved() ? Optional.ofNullable(DeviceStatus.read().get(minor)) : Optional.empty();
+    }
+
+    boolean hasStorage() throws IOException {
+        return storage.exists(BackingStorage.METADATA) && storage.exists(BackingStorage.DATA);
+    }
+
+    boolean isZeroed() {
+        return storage.isZeroed();
+    }
+
+    void create(long sizeBytes, boolean isOwner, boolean isInitial) throws IOException {
+        storage.allocate(BackingStorage.DATA, sizeBytes);
+        storage.delete(BackingStorage.NEW_METADATA);
+        storage.allocate(BackingStorage.NEW_METADATA, metadataBytes(sizeBytes));
+        Path metadata = storage.open(BackingStorage.NEW_METADATA);
+        boolean isBlank = isInitial && isZeroed();
+        Path dump = Files.writeString(
+                VolumePaths.RUN.resolve(copy.key()),
+                metadataDump(
+                        isOwner || isBlank ? BLANK_GENERATION : NO_GENERATION,
+                        isOwner ? UP_TO_DATE : 0,
+                        isBlank ? sizeBytes / 512 : 0));
+        programs.drbdmeta("--force", "-", "v08", metadata, "flex-external", "restore-md", dump);
+        Files.delete(dump);
+        storage.rename(BackingStorage.NEW_METADATA, BackingStorage.METADATA);
+    }
+
+    void attach() throws IOException {
+        reserve();
+        Path metadata = storage.open(BackingStorage.METADATA);
+        programs.drbdmeta("-", "v08", metadata, "flex-external", "apply-al");
+        programs.drbdsetup("new-resource", resource, "--on-no-data-accessible=suspend-io");
+        programs.drbdsetup("new-minor", resource, minor, 0);
+        long rate = settings.resyncBytesPerSecond() >> 10;
+        programs.drbdsetup(
+                "attach",
+                minor,
+                storage.open(BackingStorage.DATA),
+                metadata,
+                "flexible",
+                "--fencing=resource-and-stonith",
+                "--on-io-error=detach",
+                "--c-plan-ahead=0",
+                "--resync-rate=" + rate,
+                "--c-min-rate=" + rate / 4,
+                "--al-extents=257");
+        // Some kernels do not set this, and the copies then differ if a page changes during its write.
+        Path stableWrites = Path.of("/sys/block/drbd" + minor, "queue/stable_writes");
+        if (Files.exists(stableWrites)) {
+            Files.writeString(stableWrites, "1", StandardOpenOption.WRITE);
+        }
+    }
+
+    private void reserve() throws IOException {
+        if (isReserved()) {
+            return;
+        }
+        if (Files.exists(runtime) || Files.exists(Path.of("/sys/block/drbd" + minor))) {
+            throw new IOException(path() + " is in use by another copy or program");
+        }
+        Path staged = Files.createDirectories(runtime.resolveSibling("." + copy.key()));
+        for (String name : List.of(copy.key(), "resynchronizations", "noted", "link")) {
+            Files.writeString(staged.resolve(name), "");
+        }
+        Files.move(staged, runtime, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void connect(ReplicationLink link, boolean discardsData) throws IOException {
+        Files.writeString(runtime.resolve("link"), link.description());
+        link.connect(resource, discardsData);
+    }
+
+    boolean uses(ReplicationLink link) throws IOException {
+        return Files.readString(runtime.resolve("link")).equals(link.description());
+    }
+
+    void disconnect() throws IOException {
+        if (status().filter(status -> status.state().link() != DeviceState.Link.STANDALONE)
+                .isPresent()) {
+            List<String> link = Files.readAllLines(runtime.resolve("link"));
+            programs.drbdsetup("disconnect", link.get(0), link.get(1), "--force");
+        }
+    }
+
+    /** @param isOutdated true for a copy that an administrator has selected */
+    void promote(boolean isOutdated) {
+        programs.drbdsetup("primary", minor, "--force=" + (isOutdated ? "yes" : "no"));
+    }
+
+    void demote() {
+        programs.drbdsetup("secondary", minor);
+    }
+
+    void resume() {
+        programs.drbdsetup("resume-io", minor);
+    }
+
+    /** A primary does not wait for its peer's flushes, so a secondary may have acknowledged writes only in its disk's cache. */
+    void flush() throws IOException {
+        HostPrograms.run("sync", storage.open(BackingStorage.DATA));
+    }
+
+    /** Returns the number of resynchronizations to this copy that the helper has counted. */
+    long resynchronizations() throws IOException {
+        return Files.size(runtime.resolve("resynchronizations"));
+    }
+
+    boolean isNoted(long count) throws IOException {
+        return count == 0 || Files.readString(runtime.resolve("noted")).equals(Long.toString(count));
+    }
+
+    void note(long count) throws IOException {
+        Files.writeString(runtime.resolve("noted"), Long.toString(count));
+    }
+
+    void verify() {
+        programs.drbdsetup("verify", minor, "--start=0");
+    }
+
+    void enlargeStorage(long sizeBytes) throws IOException {
+        storage.allocate(BackingStorage.METADATA, metadataBytes(sizeBytes));
+        storage.allocate(BackingStorage.DATA, sizeBytes);
+    }
+
+    /** Grows to the smaller storage of the two copies. */
+    void resize() {
+        programs.drbdsetup("resize", minor, "--assume-clean=" + (isZeroed() ? "yes" : "no"));
+    }
+
+    long sizeBytes() throws IOException {
+        return 512
+                * Long.parseLong(Files.readString(Path.of("/sys/block/drbd" + minor, "size"))
+                        .strip());
+    }
+
+    /** Makes all further I/O fail. DRBD reports the frozen writes as successful, so their processes must have been killed. */
+    void failAllWrites() throws IOException {
+        disconnect();
+        programs.drbdsetup("detach", minor, "--force");
+        resume();
+    }
+
+    void remove() throws IOException {
+        programs.drbdsetup("down", resource);
+        storage.close(BackingStorage.DATA);
+        storage.close(BackingStorage.METADATA);
+        Path removed = runtime.resolveSibling("." + copy.key());
+        Directories.delete(removed);
+        Directories.delete(Files.move(runtime, removed, StandardCopyOption.ATOMIC_MOVE));
+    }
+
+    void deleteStorage() throws IOException {
+        for (String part : List.of(BackingStorage.METADATA, BackingStorage.NEW_METADATA, BackingStorage.DATA)) {
+            storage.delete(part);
+        }
+    }
+
+    /** DRBD marks all blocks beyond the known size as out of sync. */
+    private static String metadataDump(long generation, int flags, long knownSectors) {
+        return """
+                version "v08";
+                uuid { 0x%016X; 0x0000000000000000; 0x0000000000000000; 0x0000000000000000; flags 0x%08X; }
+                la-size-sect %s;
+                bm-byte-per-bit 4096;
+                device-uuid 0x0000000000000000;
+                la-peer-max-bio-size 0;
+                al-stripes 1;
+                al-stripe-size-4k 8;
+                bm { }
+                """.formatted(generation, flags, knownSectors);
+    }
+
+    private static long metadataBytes(long sizeBytes) {
+        return (((sizeBytes / DATA_BYTES_PER_BITMAP_BYTE) >> 20) + 2) << 20;
+    }
+}

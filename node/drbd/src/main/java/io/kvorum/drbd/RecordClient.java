@@ -1,0 +1,66 @@
+package io.kvorum.drbd;
+
+import io.kvorum.replication.Arbiter;
+import io.kvorum.replication.CopyReport;
+import io.kvorum.replication.ReplicatedVolume;
+import io.kvorum.replication.Transition;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** One copy's requests to the arbiter. It stores each record before the copy acts on it, so that a restored datastore can be corrected. Not thread-safe. */
+final class RecordClient {
+    private final Arbiter arbiter;
+    private final CopyDirectory copy;
+    private Arbiter.Response last = new Arbiter.Response(false, null, "");
+    private @Nullable ReplicatedVolume stored;
+    private boolean isSaved = true;
+
+    RecordClient(Arbiter arbiter, CopyDirectory copy) {
+        this.arbiter = arbiter;
+        this.copy = copy;
+        this.stored = copy.load().orElse(null);
+    }
+
+    /** Returns the arbiter's last response; empty if no volume has this copy. */
+    Optional<ReplicatedVolume> volume() {
+        return Optional.ofNullable(last.volume());
+    }
+
+    Optional<ReplicatedVolume> stored() {
+        return Optional.ofNullable(stored);
+    }
+
+    String secret() {
+        return last.secret();
+    }
+
+    void refresh() throws IOException {
+        send(null, null);
+    }
+
+    boolean request(Transition transition) throws IOException {
+        return send(transition, null);
+    }
+
+    void report(CopyReport report) throws IOException {
+        send(null, report);
+    }
+
+    /** Every request has the stored record, so no response is older than that. */
+    private boolean send(@Nullable Transition transition, @Nullable CopyReport report) throws IOException {
+        long epoch = volume().map(volume -> volume.record().epoch()).orElse(0L);
+        last = arbiter.send(new Arbiter.Request(
+                copy.volume(), copy.id(), epoch, transition, stored == null ? null : stored.record(), report));
+        ReplicatedVolume volume = last.volume();
+        if (volume != null
+                && !volume.record().isRecovering()
+                && !volume.spec().deleting()
+                && volume.record().copy(copy.id()).isPresent()
+                && (!isSaved || stored == null || !stored.record().equals(volume.record()))) {
+            stored = volume;
+            isSaved = copy.save(volume);
+        }
+        return last.accepted();
+    }
+}

@@ -1,0 +1,121 @@
+package io.kvorum.drbd;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.kubelet.linux.BlockDevices;
+import io.kvorum.network.Command;
+import io.kvorum.replication.VolumePaths;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** The ext4 file system on a DRBD device. Only child processes access it, because a thread that waits for frozen I/O keeps a process from exiting. */
+record VolumeFileSystem(String volume, DrbdDevice device) {
+    /** The lowest exit status of e2fsck with which errors remain. */
+    private static final int UNCORRECTED = 4;
+
+    private static final String FILL = """
+            cd "$2"
+            if [ ! -d data ]; then
+              rm -rf .incoming-*
+              cp -a "$1/." ".incoming-$$"
+              sync -f .
+              mv -T ".incoming-$$" data
+            fi
+            sync -f .
+            """;
+
+    DeviceUsers users() {
+        return new DeviceUsers(device.minor());
+    }
+
+    boolean isMounted() throws IOException {
+        return users().hostMounts().stream()
+                .anyMatch(mount -> mount.point().equals(mountPoint().toString()));
+    }
+
+    /** @param isEmpty false if a restore or migration creates the pods' directory */
+    void format(boolean isEmpty) throws IOException {
+        Path content = Files.createDirectories(VolumePaths.RUN.resolve(isEmpty ? "with-data" : "without-data"));
+        if (isEmpty) {
+            Files.setPosixFilePermissions(
+                    Files.createDirectories(content.resolve(VolumePaths.DATA)),
+                    PosixFilePermissions.fromString("rwxrwxrwx"));
+        }
+        HostPrograms.slow(
+                        "mkfs.ext4",
+                        "-qF",
+                        "-m0",
+                        "-b4096",
+                        "-Tdefault",
+                        "-d",
+                        content,
+                        "-E",
+                        "nodiscard,lazy_itable_init=1,lazy_journal_init=" + (device.isZeroed() ? 1 : 0),
+                        device.path())
+                .runOrThrow();
+    }
+
+    void mount() throws IOException {
+        if (!BlockDevices.isHeld(device.path())) {
+            Command check = HostPrograms.slow("e2fsck", "-p", device.path());
+            Command.Outcome outcome = check.run();
+            if (outcome.exitCode() >= UNCORRECTED) {
+                throw new IOException("the file system is damaged; run e2fsck %s: %s"
+                        .formatted(device.path(), outcome.errors().strip()));
+            }
+        }
+        // With _netdev, systemd unmounts before it stops the network. Zeroing the inode tables would punch holes into a
+        // file.
+        HostPrograms.slow(
+                        "mount",
+                        "-t",
+                        "ext4",
+                        "-o",
+                        "_netdev,nodev,errors=remount-ro" + (device.isZeroed() ? ",noinit_itable" : ""),
+                        device.path(),
+                        Files.createDirectories(mountPoint()))
+                .runOrThrow();
+    }
+
+    void unmount() throws IOException {
+        for (DeviceUsers.Mount mount : users().hostMounts().reversed()) {
+            if (users().hostMounts().contains(mount)) {
+                HostPrograms.quick("umount", "--lazy", "--no-canonicalize", mount.point())
+                        .runOrThrow();
+            }
+        }
+        // This also unmounts it in the namespaces that have copied the host's mounts.
+        if (Files.exists(mountPoint())) {
+            HostPrograms.run("rmdir", mountPoint());
+        }
+    }
+
+    void expand() {
+        HostPrograms.slow("resize2fs", device.path()).runOrThrow();
+    }
+
+    void fill(Path source) {
+        HostPrograms.slow("sh", "-ec", FILL, "sh", source, mountPoint()).runOrThrow();
+    }
+
+    /** Lets pods use the volume; see {@link VolumePaths}. */
+    void publish() throws IOException {
+        link(mountPoint());
+    }
+
+    void withdraw(String reason) throws IOException {
+        link(Path.of("is unavailable: " + reason));
+    }
+
+    private void link(Path target) throws IOException {
+        Path link = VolumePaths.link(volume);
+        if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target)) {
+            AtomicFile.link(link, target);
+        }
+    }
+
+    private Path mountPoint() {
+        return VolumePaths.RUN.resolve("mounts/" + device.minor());
+    }
+}

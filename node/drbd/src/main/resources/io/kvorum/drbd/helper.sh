@@ -1,0 +1,16 @@
+#!/bin/sh
+# The kernel runs this for every DRBD event: helper EVENT RESOURCE|minor-NUMBER
+number=${2##*-}
+device=/run/kvorum-volumes/devices/$number
+if [ ! -d "$device" ]; then
+  [ -x /sbin/drbdadm ] || exit 0
+  exec /sbin/drbdadm "$@"
+fi
+case $1 in
+  fence-peer)
+    # Status 4 allows a promotion, which the arbiter has granted before. A primary that has lost its peer stays frozen until Kvorum resumes it.
+    grep -q "^$number: cs:StandAlone ro:Secondary" /proc/drbd && exit 4
+    exit 1
+    ;;
+  before-resync-target) echo >>"$device/resynchronizations" ;;
+esac
