@@ -18,7 +18,12 @@
         <artifactId>jackson-dataformat-xml</artifactId>
         <version>3.2.2</version>
       </dependency>
-    </dependencies>
+      <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
   </dependencyManagement>
 
   <dependencies>
@@ -125,7 +130,7 @@
   <properties>
     <e2e.groups/>
     <!-- The long suites: ./dev runs them. -->
-    <e2e.excluded>backup | damage | disks | ha | languages | logs | pages | power | runbook | settings | shapes | traefik</e2e.excluded>
+    <e2e.excluded>backup | damage | disks | ha | languages | logs | pages | power | runbook | settings | shapes | traefik | volumes</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
     <!-- Test servers run for minutes and are not benchmarked. C2 would take half of their CPU time. -->
     <e2e.jvm>-XX:TieredStopAtLevel=1</e2e.jvm>

@@ -29,6 +29,12 @@ final class CommandsTestedElsewhere {
         reasons.put(
                 "curl -sfL http://ADDRESS/install.sh | sh -s - server --witness --server https://FIRST:6443 --token K10...",
                 "WitnessTest starts a server with these arguments");
+        Stream.of(
+                        "k3s volume list",
+                        "k3s volume migrate NAMESPACE/NAME",
+                        "k3s volume promote NAMESPACE/NAME --node NODE",
+                        "k3s volume verify NAMESPACE/NAME")
+                .forEach(command -> reasons.put(command, "VolumeLifecycleTest runs it"));
         reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");

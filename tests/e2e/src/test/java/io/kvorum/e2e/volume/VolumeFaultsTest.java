@@ -1,0 +1,92 @@
+package io.kvorum.e2e.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.StepByStep;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** PostgreSQL on a replicated volume under seeded faults. The guests' disks lose unflushed data at a power cut. */
+@Tag("volumes")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ExtendWith(StepByStep.class)
+class VolumeFaultsTest {
+    @RegisterExtension
+    static final Lab LAB = new Lab("volf", "10.89.156", 3).withLoopDisks();
+
+    private static GuestSite site;
+    private static Ledger ledger;
+
+    @BeforeAll
+    static void start() {
+        site = new GuestSite(LAB);
+        site.begin("");
+        site.deployDatabase("replicated");
+        ledger = new Ledger(site, "h2", "h3");
+        awaitRecovery();
+    }
+
+    @AfterAll
+    static void stop() {
+        Optional.ofNullable(ledger).ifPresent(Ledger::close);
+    }
+
+    private static void awaitRecovery() {
+        site.awaitNodes();
+        ledger.awaitCommit("h2", "h3");
+        site.awaitHealthy();
+    }
+
+    @Test
+    @Order(1)
+    void noFaultLosesAnAcknowledgedCommit() {
+        long seed = Long.getLong("site.seed", System.nanoTime() % 1_000_000);
+        var random = new Random(seed);
+        List<VolumeFaults.Kind> deck = new ArrayList<>();
+        for (int number = 1; number <= Integer.getInteger("site.faults", 100); number++) {
+            if (deck.isEmpty()) {
+                Stream.of(VolumeFaults.Kind.values())
+                        .filter(kind -> kind.name().matches(System.getProperty("site.only", ".*")))
+                        .forEach(deck::add);
+                Collections.shuffle(deck, random);
+            }
+            VolumeFaults.Kind kind = deck.removeLast();
+            System.out.printf(
+                    "%tT seed %d, fault %d: %s, owner %s, %d commits%n",
+                    System.currentTimeMillis(), seed, number, kind, site.owner(), ledger.commits());
+            new VolumeFaults(site, ledger, site.owner(), site.peer(), random).inject(kind);
+            awaitRecovery();
+
+            assertThat(ledger.missing()).as(site::evidence).isEmpty();
+            site.assertCopiesEqual();
+        }
+    }
+
+    @Test
+    @Order(2)
+    void commitsAreLostIfTheArbiterIsBypassed() {
+        var faults = new VolumeFaults(site, ledger, site.owner(), site.peer(), new Random(0));
+        LAB.cut(faults.owner(), faults.peer(), "h1");
+        site.await(faults.owner(), "grep -q ' C s' /proc/drbd; drbdsetup-84 resume-io 17000");
+        ledger.awaitCommit(faults.owner());
+        ledger.awaitCommit(faults.peer());
+        faults.heal();
+        awaitRecovery();
+
+        assertThat(ledger.missing()).isNotEmpty();
+    }
+}
