@@ -143,25 +143,21 @@ public record VolumeRecord(
                 isComplete ? List.of() : rest);
     }
 
-    /** A node must not make other nodes create or delete storage, so new and retired copies are not adopted as such. */
+    /** Only the controller selects the nodes for new copies, so a node's record cannot add one. */
     private VolumeRecord adopt(VolumeRecord stored) {
         List<Copy> adopted = stored.copies.stream()
                 .map(copy -> copy.state() == State.NEW && !copies.contains(copy) ? copy.in(State.STALE) : copy)
                 .toList();
-        return new VolumeRecord(
-                        stored.epoch,
-                        adopted,
-                        retired.stream()
-                                .filter(copy -> stored.copy(copy.id()).isEmpty())
-                                .toList(),
-                        formatted || stored.formatted,
-                        List.of())
+        return new VolumeRecord(stored.epoch, copies, retired, formatted || stored.formatted, List.of())
+                .retiringOthers(adopted, 0)
                 .restored();
     }
 
     /** Makes a copy the only one, on an administrator's command. The writes that it lacks are lost. */
     public VolumeRecord forcedTo(Copy copy) {
-        return retiringOthers(List.of(copy.current()), EPOCH_JUMP);
+        // A restored record may be older than the file system, which must not be created again.
+        return new VolumeRecord(epoch, copies, retired, formatted || isRecovering(), List.of())
+                .retiringOthers(List.of(copy.current()), EPOCH_JUMP);
     }
 
     private VolumeRecord retiringOthers(List<Copy> kept, long epochs) {

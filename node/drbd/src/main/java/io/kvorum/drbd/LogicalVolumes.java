@@ -23,16 +23,16 @@ record LogicalVolumes(String group, String copyKey) implements BackingStorage {
     public void allocate(String part, long bytes) {
         long size = size(part);
         if (size == 0) {
-            HostPrograms.run("lvm", "lvcreate", "--yes", "--size", bytes + "b", "--name", name(part), group);
+            lvm("lvcreate", "--yes", "--size", bytes + "b", "--name", name(part), group);
         } else if (size < bytes) {
-            HostPrograms.run("lvm", "lvextend", "--size", bytes + "b", device(part));
+            lvm("lvextend", "--size", bytes + "b", device(part));
         }
     }
 
     @Override
     public Path open(String part) {
         if (!Files.exists(device(part))) {
-            HostPrograms.run("lvm", "lvchange", "--activate=y", device(part));
+            lvm("lvchange", "--activate=y", device(part));
         }
         return device(part);
     }
@@ -42,13 +42,13 @@ record LogicalVolumes(String group, String copyKey) implements BackingStorage {
 
     @Override
     public void rename(String part, String name) {
-        HostPrograms.run("lvm", "lvrename", group, name(part), name(name));
+        lvm("lvrename", group, name(part), name(name));
     }
 
     @Override
     public void delete(String part) {
         if (exists(part)) {
-            HostPrograms.run("lvm", "lvremove", "--yes", device(part));
+            lvm("lvremove", "--yes", device(part));
         }
     }
 
@@ -62,15 +62,20 @@ record LogicalVolumes(String group, String copyKey) implements BackingStorage {
     }
 
     private static Map<String, Long> sizes(String... arguments) {
-        Object[] words = Stream.of(
-                        List.of("lvm"), List.of(arguments), List.of("--noheadings", "--nosuffix", "--units=b"))
-                .flatMap(List::stream)
-                .toArray();
-        return HostPrograms.run(words)
+        return lvm(Stream.concat(Stream.of(arguments), Stream.of("--noheadings", "--nosuffix", "--units=b"))
+                        .toArray())
                 .lines()
                 .map(line -> line.strip().split(" +", -1))
                 .filter(fields -> fields.length == 2 && fields[1].matches("\\d{1,18}"))
                 .collect(Collectors.toMap(fields -> fields[0], fields -> Long.valueOf(fields[1]), Math::min));
+    }
+
+    /** LVM reads every block device, and would wait without end for a frozen volume. */
+    private static String lvm(Object... arguments) {
+        String filter = "--config=devices{filter=[\"r|^/dev/drbd17...$|\"]}";
+        return HostPrograms.run(Stream.of(List.of("lvm"), List.of(arguments), List.of(filter))
+                .flatMap(List::stream)
+                .toArray());
     }
 
     private Path device(String part) {

@@ -7,6 +7,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.network.CommandFailed;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.NodeStorage;
 import io.kvorum.replication.ReplicatedVolume;
@@ -25,12 +26,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a worker for each copy on this node, and reports the node's free space. It starts nothing until the controller annotates the Node, or a
  * copy exists. Closing leaves the devices running. Thread-safe.
  */
 public final class NodeVolumes implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
     private static final Duration LIST_INTERVAL = Duration.ofSeconds(30);
     private static final Duration DEVICE_INTERVAL = Duration.ofMillis(500);
     private static final Duration UNUSED_INTERVAL = Duration.ofDays(1);
@@ -159,7 +163,11 @@ public final class NodeVolumes implements AutoCloseable {
         SortedMap<String, Long> free = new TreeMap<>();
         if (reason.isEmpty()) {
             free.put("", BackingFiles.freeBytes(host.directory()));
-            free.putAll(LogicalVolumes.freeBytes());
+            try {
+                free.putAll(LogicalVolumes.freeBytes());
+            } catch (CommandFailed e) {
+                LOG.atDebug().setCause(e).log("failed to list the LVM volume groups, so only files are offered");
+            }
             // Six significant bits, so that logs and images do not cause a write in every run.
             free.replaceAll((_, bytes) -> bytes & -Math.max(1, Long.highestOneBit(bytes) >> 5));
         }

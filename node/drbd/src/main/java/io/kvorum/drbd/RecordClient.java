@@ -1,10 +1,12 @@
 package io.kvorum.drbd;
 
 import io.kvorum.replication.Arbiter;
+import io.kvorum.replication.Copy;
 import io.kvorum.replication.CopyReport;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.Transition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +49,7 @@ final class RecordClient {
         send(null, report);
     }
 
-    /** Every request has the stored record, so no response is older than that. */
+    /** Every request has the stored record, so no response is older than that. A copy whose directory is lost gets no new one. */
     private boolean send(@Nullable Transition transition, @Nullable CopyReport report) throws IOException {
         long epoch = volume().map(volume -> volume.record().epoch()).orElse(0L);
         last = arbiter.send(new Arbiter.Request(
@@ -56,7 +58,10 @@ final class RecordClient {
         if (volume != null
                 && !volume.record().isRecovering()
                 && !volume.spec().deleting()
-                && volume.record().copy(copy.id()).isPresent()
+                && volume.record()
+                        .copy(copy.id())
+                        .filter(own -> own.state() == Copy.State.NEW || Files.exists(copy.path()))
+                        .isPresent()
                 && (!isSaved || stored == null || !stored.record().equals(volume.record()))) {
             stored = volume;
             isSaved = copy.save(volume);

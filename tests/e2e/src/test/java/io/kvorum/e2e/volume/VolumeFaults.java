@@ -90,10 +90,11 @@ record VolumeFaults(GuestSite site, Ledger ledger, String owner, String peer, Ra
     void isolateOwner() {
         site.lab.cut(owner, peer, "h1");
         ledger.awaitCommit(peer);
-        // A killed process that waits for frozen I/O stays in the state D.
+        // A killed process that waits for frozen I/O stays in the state D. The container's first process waits for it,
+        // without a command line.
         site.until(
                 "the end of the isolated pod",
-                () -> site.attempt(owner, "pgrep -x -r R,S postgres").exitCode() == 1);
+                () -> site.attempt(owner, "pgrep -r R,S -f '^postgres[: ]'").exitCode() == 1);
     }
 
     private void cutServer() {
