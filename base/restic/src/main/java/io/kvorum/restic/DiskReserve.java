@@ -4,6 +4,8 @@ import java.nio.file.Path;
 
 /** The free space that backups and restores leave on a disk. */
 public enum DiskReserve {
+    /** For a volume's own file system, which its data may fill. */
+    NONE(0),
     /** For a few temporary packs. */
     MINIMUM(0),
     /** For what must succeed when volume data has reached the standard reserve. */
@@ -37,6 +39,6 @@ public enum DiskReserve {
     }
 
     private long reservedBytes(Path directory) {
-        return SPARE_BYTES + directory.toFile().getTotalSpace() / 100 * percent;
+        return this == NONE ? 0 : SPARE_BYTES + directory.toFile().getTotalSpace() / 100 * percent;
     }
 }

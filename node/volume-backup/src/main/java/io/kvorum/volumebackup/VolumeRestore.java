@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.LocalPathDirectory;
+import io.kvorum.replication.VolumePaths;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.job.NodeJob;
@@ -87,14 +88,15 @@ final class VolumeRestore {
 
     private void download(NodeJob.Item item) throws IOException, InterruptedException {
         StagedVolume staged = staged(item);
-        Path root = context.host().roots().locate(staged.volume()).root();
+        Path root = context.host().roots().locate(Path.of(item.volume().path())).root();
         if (item.volume().isShared() && !Files.isDirectory(root)) {
             throw new BackupFailed("the directory %s does not exist; mount the share".formatted(root));
         }
         Directories.createPrivate(root);
+        DiskReserve reserve = root.startsWith(VolumePaths.RUN) ? DiskReserve.NONE : DiskReserve.STANDARD;
         // restic continues an interrupted download.
         if (!Files.exists(staged.data(), LinkOption.NOFOLLOW_LINKS)) {
-            DiskReserve.STANDARD.require(root, request(item).bytes());
+            reserve.require(root, request(item).bytes());
             LocalPathDirectories.make(
                     new LocalPathDirectory(staged.target(), staged.data()),
                     item.volume().capacityBytes());
@@ -105,7 +107,7 @@ final class VolumeRestore {
                     .confinedTo(staged.target(), true)
                     .atNormalPriority()
                     .onMessage(context.reporter("restoring", item))
-                    .checking(() -> DiskReserve.STANDARD.require(root, 0))
+                    .checking(() -> reserve.require(root, 0))
                     .run();
         }
         HostCommand.sync(root);

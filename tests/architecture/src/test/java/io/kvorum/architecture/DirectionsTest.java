@@ -76,7 +76,8 @@ class DirectionsTest {
         modules.put("cri", Set.of("model"));
         modules.put("network", Set.of("model", "files", "client"));
         modules.put("kubelet", Set.of("model", "replication", "files", "client", "http", "cri", "network"));
-        modules.put("volumebackup", Set.of("model", "files", "http", "restic", "client", "cri", "kubelet"));
+        modules.put(
+                "volumebackup", Set.of("model", "files", "http", "restic", "replication", "client", "cri", "kubelet"));
         modules.put("serverconnection", Set.of("model", "files", "http", "tunnel"));
         modules.put("localpath", Set.of("model", "client"));
         modules.put("servicelb", Set.of("model", "client"));
