@@ -42,6 +42,7 @@ public final class Checks {
                             "server-count",
                             "snapshot",
                             "backups",
+                            "volumes",
                             "webhooks",
                             "placement",
                             "workloads")

@@ -19,8 +19,8 @@ final class VolumeCheck {
         List<HealthProblem> problems = status.known().map(StatusJson::problems).orElse(List.of()).stream()
                 .filter(ProblemKind::isOfVolume)
                 .toList();
-        if (volumes.isEmpty() && problems.isEmpty()) {
-            return CheckResult.notApplicable("volumes", "the server reports no replicated volumes");
+        if (status.known().filter(json -> json.has("volumes")).isEmpty()) {
+            return CheckResult.notApplicable("volumes", "the server did not report its replicated volumes");
         }
         var result = new ResultBuilder("volumes");
         for (HealthProblem problem : problems) {
@@ -29,11 +29,14 @@ final class VolumeCheck {
             result.add(new Finding(
                     severity, problem.message().replaceFirst("\\.$", ""), problem.action(), self, "k3s volume list"));
         }
-        return result.build("%d of %d replicated volumes have two current copies"
-                .formatted(
-                        volumes.stream()
-                                .filter(volume -> volume.currentCopies() == 2)
-                                .count(),
-                        volumes.size()));
+        return result.build(
+                volumes.isEmpty()
+                        ? "the cluster has no replicated volumes"
+                        : "%d of %d replicated volumes have two current copies"
+                                .formatted(
+                                        volumes.stream()
+                                                .filter(volume -> volume.currentCopies() == 2)
+                                                .count(),
+                                        volumes.size()));
     }
 }
