@@ -63,9 +63,10 @@ class LogVolumeTest {
     @Order(1)
     void aHealthyIdleClusterLogsNothing() {
         Await.until(
-                "the snapshot of a new cluster",
+                "the first snapshot of each server",
                 ServerCluster.START_LIMIT,
-                () -> allLines().stream().anyMatch(line -> line.contains("snapshot=\"initial-")));
+                () -> HOSTS.stream()
+                        .allMatch(host -> lines(host).stream().anyMatch(line -> line.contains("snapshot=\"initial-"))));
         Await.until(
                 "the end of the startup messages",
                 ServerCluster.START_LIMIT,
