@@ -50,12 +50,12 @@ final class CopyFailover {
                 .collect(Collectors.partitioningBy(
                         pod -> volume.isAvailableOn(pod.getSpec().getNodeName())));
         List<String> podNodes = byAccess.getOrDefault(true, List.of()).stream()
-                .map(pod -> pod.getSpec().getNodeName())
+                .map(pod -> destination(pod, volume))
                 .distinct()
                 .toList();
         Copy replacement = replacement(volume, settings, pods).orElse(null);
         var placement = new VolumeSpec.Placement(
-                podNodes.size() == 1 ? podNodes.getFirst() : "",
+                podNode(podNodes, volume),
                 isOwnerLost(volume) ? volume.record().owner().node() : "",
                 replacement == null ? "" : volume.record().peer().map(Copy::id).orElse(""),
                 replacement);
@@ -63,6 +63,39 @@ final class CopyFailover {
             byAccess.getOrDefault(false, List.of()).forEach(pod -> evict(pod, volume));
         }
         return placement;
+    }
+
+    /** The volume of a drained pod moves as soon as its containers have stopped, while the kubelet still removes the sandbox. */
+    private String destination(Pod pod, ReplicatedVolume volume) {
+        String node = pod.getSpec().getNodeName();
+        return PodState.isDeleting(pod) ? drainTarget(node, volume).orElse(node) : node;
+    }
+
+    /** A drain's move continues between the removal of a pod and the scheduling of its replacement. */
+    private String podNode(List<String> podNodes, ReplicatedVolume volume) {
+        if (podNodes.isEmpty()) {
+            return drainTarget(volume.record().owner().node(), volume)
+                    .filter(volume.spec().placement().podNode()::equals)
+                    .orElse("");
+        }
+        return podNodes.size() == 1 ? podNodes.getFirst() : "";
+    }
+
+    private Optional<String> drainTarget(String from, ReplicatedVolume volume) {
+        if (context.node(from).filter(CopyFailover::isCordoned).isEmpty()) {
+            return Optional.empty();
+        }
+        return volume.record().copies().stream()
+                .map(Copy::node)
+                .filter(volume::isAvailableOn)
+                .filter(name -> context.node(name)
+                        .filter(node -> NodeState.isReady(node) && !isCordoned(node))
+                        .isPresent())
+                .findFirst();
+    }
+
+    private static boolean isCordoned(Node node) {
+        return Boolean.TRUE.equals(node.getSpec().getUnschedulable());
     }
 
     /** The pod cannot write any more, so even a StatefulSet may replace it without its kubelet's confirmation. */

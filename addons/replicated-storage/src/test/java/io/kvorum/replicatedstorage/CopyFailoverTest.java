@@ -45,6 +45,7 @@ class CopyFailoverTest {
         addNode("a", "True", 100);
         addNode("spare", "True", 50);
         addNode("full", "True", 1);
+        addNode("cordoned", "True", 1);
         addNode("down", "Unknown", 200);
         assertThat(informers.start(Duration.ofSeconds(30))).isTrue();
     }
@@ -58,6 +59,7 @@ class CopyFailoverTest {
                         ReplicationJson.write(new NodeStorage("", new TreeMap<>(Map.of("", freeBytes)), List.of())))
                 .endMetadata()
                 .withNewSpec()
+                .withUnschedulable(name.equals("cordoned"))
                 .endSpec()
                 .withNewStatus()
                 .addNewCondition()
@@ -133,6 +135,35 @@ class CopyFailoverTest {
         assertThat(api.client().pods().inNamespace("default").list().getItems())
                 .extracting(pod -> pod.getMetadata().getName())
                 .containsOnly("bare", "serving");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cordoned, a, CURRENT, cordoned, true, a",
+        "a, cordoned, CURRENT, cordoned, true, a",
+        "cordoned, a, CURRENT, cordoned, false, cordoned",
+        "cordoned, a, JOINING, cordoned, true, cordoned",
+        "cordoned, down, CURRENT, cordoned, true, cordoned",
+        "spare, a, CURRENT, spare, true, spare"
+    })
+    void onlyADrainMovesTheVolumeAheadOfItsPod(
+            String owner, String peer, Copy.State state, String node, boolean isDeleting, String expected) {
+        Pod pod = new PodBuilder()
+                .withNewMetadata()
+                .withDeletionTimestamp(isDeleting ? "2026-01-01T00:00:00Z" : null)
+                .endMetadata()
+                .withNewSpec()
+                .withNodeName(node)
+                .endSpec()
+                .build();
+
+        assertThat(after(0, volume(owner, peer, state), pod).podNode()).isEqualTo(expected);
+    }
+
+    @Test
+    void anUnusedVolumeStaysOnACordonedNode() {
+        assertThat(after(0, volume("cordoned", "a", Copy.State.CURRENT)).podNode())
+                .isEmpty();
     }
 
     private Pod pod(String name, String node, boolean hasController) {
