@@ -76,7 +76,9 @@ final class GuestSite extends ScriptedCluster {
         }
     }
 
-    private void boot(String host) {
+    /** Starts a guest without Kvorum. */
+    void boot(String host) {
+        commands.putIfAbsent(host, "");
         lab.spawn(host, "guest", List.of(script("guest"), "boot", kernel));
         await(host, "true");
     }
