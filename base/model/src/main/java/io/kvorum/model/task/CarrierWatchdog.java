@@ -1,6 +1,11 @@
 package io.kvorum.model.task;
 
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +27,7 @@ final class CarrierWatchdog {
     private static final int MAX_CARRIERS = 256;
 
     private static final int ATTEMPTS = 8;
+    private static final int BUSY_CARRIERS_PER_CPU = 2;
     private static final int MAX_WAKE_UP_TASKS = 20_000;
     private static final Runnable NOTHING = () -> {};
 
@@ -41,6 +47,14 @@ final class CarrierWatchdog {
             return;
         }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            // More threads would only slow down an overloaded host. The task's deadline reports a wait that does not
+            // end.
+            while (runnableCarriers()
+                    >= BUSY_CARRIERS_PER_CPU * Runtime.getRuntime().availableProcessors()) {
+                if (probe.join(patience)) {
+                    return;
+                }
+            }
             addCarriers();
             if (probe.join(patience.dividedBy(4))) {
                 LOG.atWarn().log("no virtual thread could run; added carrier threads");
@@ -49,6 +63,20 @@ final class CarrierWatchdog {
         }
         throw new IllegalStateException(
                 "no virtual thread can run, even with more carrier threads; restart the service");
+    }
+
+    /** Asks the kernel, because Java reports every carrier with a mounted thread as waiting. Returns 0 without /proc. */
+    private static int runnableCarriers() {
+        int count = 0;
+        for (File thread : Objects.requireNonNullElse(new File("/proc/self/task").listFiles(), new File[0])) {
+            try {
+                String status = Files.readString(thread.toPath().resolve("stat"), StandardCharsets.ISO_8859_1);
+                count += status.contains(" (ForkJoinPool-") && status.contains(") R ") ? 1 : 0;
+            } catch (IOException _) {
+                // The thread has ended.
+            }
+        }
+        return count;
     }
 
     private void addCarriers() {

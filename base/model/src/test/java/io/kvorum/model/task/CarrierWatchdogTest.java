@@ -6,11 +6,19 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import jdk.management.VirtualThreadSchedulerMXBean;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 @Timeout(60)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CarrierWatchdogTest {
     private static final CompletableFuture<Integer> RELEASE = new CompletableFuture<>();
 
@@ -53,5 +61,39 @@ class CarrierWatchdogTest {
             watchdog.check();
         }
         assertThat(scheduler.getParallelism()).isEqualTo(carriers);
+    }
+
+    @Test
+    @Order(1)
+    @EnabledOnOs(OS.LINUX)
+    void busyCarriersAreNotMultiplied() throws InterruptedException {
+        var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        int carriers = scheduler.getParallelism();
+        int limit = Math.max(16 * carriers, 4 * scheduler.getPoolSize());
+        var isBusy = new AtomicBoolean(true);
+        for (int i = 0; i < 200; i++) {
+            Threads.start("busy", () -> {
+                while (isBusy.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        var watchdog = new CarrierWatchdog(Duration.ofMillis(200));
+        var check = new FutureTask<>(() -> {
+            watchdog.check();
+            return true;
+        });
+        Thread checker = Thread.ofPlatform().start(check);
+        try {
+            assertThat(checker.join(Duration.ofSeconds(3)))
+                    .as("stopped waiting")
+                    .isFalse();
+
+            assertThat(scheduler.getParallelism()).isLessThanOrEqualTo(limit);
+        } finally {
+            isBusy.set(false);
+            checker.join();
+            scheduler.setParallelism(carriers);
+        }
     }
 }
