@@ -48,7 +48,12 @@ public record CopyReport(Activity activity, int percent, String problem, Results
         return activity == Activity.MOUNTED || activity == Activity.VERIFYING;
     }
 
+    /** Shortens the middle, because a message starts with the operation and ends with the cause. */
     static String printable(String text) {
-        return text.substring(0, Math.min(text.length(), MAX_PROBLEM_LENGTH)).replaceAll("[^ -~]", " ");
+        int half = MAX_PROBLEM_LENGTH / 2;
+        String shortened = text.length() <= MAX_PROBLEM_LENGTH
+                ? text
+                : text.substring(0, half - 3) + "..." + text.substring(text.length() - half);
+        return shortened.replaceAll("[^ -~]", " ");
     }
 }

@@ -95,8 +95,12 @@ record VolumeFileSystem(String volume, DrbdDevice device) {
         HostPrograms.slow("resize2fs", device.path()).runOrThrow();
     }
 
-    void fill(Path source) {
-        HostPrograms.slow("sh", "-ec", FILL, "sh", source, mountPoint()).runOrThrow();
+    void fill(Path source) throws IOException {
+        Command.Outcome outcome =
+                HostPrograms.slow("sh", "-ec", FILL, "sh", source, mountPoint()).run();
+        if (!outcome.succeeded()) {
+            throw new IOException(outcome.errors().lines().findFirst().orElse("exit status " + outcome.exitCode()));
+        }
     }
 
     /** Lets pods use the volume; see {@link VolumePaths}. */
