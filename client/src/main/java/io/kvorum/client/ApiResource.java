@@ -2,6 +2,8 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** One version of an API resource, as discovery lists it. */
@@ -49,12 +51,19 @@ public record ApiResource(
 
     /** Returns the collection path in a namespace. */
     public String pathIn(String namespace) {
-        return root() + "/namespaces/" + namespace + "/" + plural;
+        return root() + "/namespaces/" + escaped(namespace) + "/" + plural;
     }
 
     /** Returns the path of one object. */
     public String path(ObjectKey key) {
-        return (key.namespace().isEmpty() ? path() : pathIn(key.namespace())) + "/" + key.name();
+        return (key.namespace().isEmpty() ? path() : pathIn(key.namespace())) + "/" + escaped(key.name());
+    }
+
+    /** Escapes a path segment. The name of a role or a metric, or one from a reference that the API does not validate, can contain any character. */
+    public static String escaped(String segment) {
+        return URLEncoder.encode(segment, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%3A", ":");
     }
 
     private String root() {

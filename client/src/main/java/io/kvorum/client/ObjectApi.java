@@ -52,6 +52,9 @@ public final class ObjectApi {
 
     /** Reads from the API server, not from a cache. */
     public <T extends HasMetadata> Optional<T> find(Class<T> kind, ObjectKey key) {
+        if (!isPathSegment(key.namespace()) || !isPathSegment(key.name())) {
+            return Optional.empty();
+        }
         if (local == null || !isAddressable(kind, key)) {
             return Optional.ofNullable(at(kind, key).get());
         }
@@ -63,6 +66,11 @@ public final class ObjectApi {
         }
     }
 
+    /** No object can have any other name. */
+    private static boolean isPathSegment(String name) {
+        return !name.contains("/") && !name.contains("%") && !name.equals(".") && !name.equals("..");
+    }
+
     private static <T> Optional<T> emptyIfMissing(KubernetesClientException failure) {
         if (failure.getCode() != 404) {
             throw failure;
@@ -71,8 +79,7 @@ public final class ObjectApi {
     }
 
     /**
-     * Returns true if the object's path can be built directly; false if fabric8 has to find the object's resource or namespace, or to
-     * escape or reject its name.
+     * Returns true if the object's path can be built directly; false if fabric8 has to find the object's resource or namespace, or if its name is unusual.
      */
     private static boolean isAddressable(Class<? extends HasMetadata> kind, ObjectKey key) {
         return isAddressable(kind, key.namespace())
@@ -309,8 +316,10 @@ public final class ObjectApi {
 
     private <T extends HasMetadata> Resource<T> at(Class<T> kind, ObjectKey key) {
         var kinds = client.resources(kind);
+        // fabric8 inserts both into the URL unchanged.
+        String name = ApiResource.escaped(key.name());
         return key.namespace().isEmpty()
-                ? kinds.withName(key.name())
-                : kinds.inNamespace(key.namespace()).withName(key.name());
+                ? kinds.withName(name)
+                : kinds.inNamespace(ApiResource.escaped(key.namespace())).withName(name);
     }
 }

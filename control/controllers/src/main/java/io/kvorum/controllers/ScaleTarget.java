@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.api.model.autoscaling.v1.ScaleBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReference;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ApiResource;
 import io.kvorum.client.Json;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class ScaleTarget {
         return plural(reference).flatMap(plural -> {
             String version = version(reference);
             String path = (version.contains("/") ? "/apis/" : "/api/") + version + "/namespaces/" + namespace + "/"
-                    + plural + "/" + reference.getName() + "/scale";
+                    + plural + "/" + ApiResource.escaped(reference.getName()) + "/scale";
             String answer = client.raw(path);
             if (answer == null) {
                 plurals.remove(version + "/" + reference.getKind());

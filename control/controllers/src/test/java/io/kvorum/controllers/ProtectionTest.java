@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtectionTest {
     private static final ObjectKey VOLUME = ObjectKey.ofCluster("pv");
@@ -56,6 +58,21 @@ class ProtectionTest {
             assertThat(api.find(PersistentVolumeClaim.class, key("data"))).isEmpty();
             assertThat(api.find(PersistentVolume.class, VOLUME)).isEmpty();
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data (migrating)", "data?x", "data#x", "data/status", "dat%61", ".."})
+    void aReferenceThatNamesNoClaimDoesNotProtectTheVolume(String name) {
+        PersistentVolumeClaim other = claim();
+        other.getSpec().setVolumeName("other");
+        api.create(other);
+        PersistentVolume volume = volume();
+        volume.getSpec().getClaimRef().setName(name);
+        api.create(volume);
+
+        delete(PersistentVolume.class, VOLUME);
+
+        eventually(() -> assertThat(api.find(PersistentVolume.class, VOLUME)).isEmpty());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricIdentifier;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
+import io.kvorum.client.ApiResource;
 import io.kvorum.client.Json;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.SelectorText;
@@ -70,7 +71,7 @@ record MetricsApi(KubernetesClient client) {
         String path = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/%s/pods/*/%s?labelSelector=%s%s"
                 .formatted(
                         namespace,
-                        metric.getName(),
+                        ApiResource.escaped(metric.getName()),
                         encoded(selector),
                         metricSelector("&metricLabelSelector=", metric));
         Map<String, Sample> samples = new TreeMap<>();
@@ -90,7 +91,11 @@ record MetricsApi(KubernetesClient client) {
         String name = object.getName();
         String path = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/%s/%s/%s/%s%s"
                 .formatted(
-                        namespace, resource, name, metric.getName(), metricSelector("?metricLabelSelector=", metric));
+                        namespace,
+                        resource,
+                        ApiResource.escaped(name),
+                        ApiResource.escaped(metric.getName()),
+                        metricSelector("?metricLabelSelector=", metric));
         return sum(items(
                 path,
                 "custom",
@@ -101,7 +106,7 @@ record MetricsApi(KubernetesClient client) {
 
     double external(String namespace, MetricIdentifier metric) {
         String path = "/apis/external.metrics.k8s.io/v1beta1/namespaces/%s/%s%s"
-                .formatted(namespace, metric.getName(), metricSelector("?labelSelector=", metric));
+                .formatted(namespace, ApiResource.escaped(metric.getName()), metricSelector("?labelSelector=", metric));
         return sum(items(
                 path,
                 "external",

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.kvorum.client.ApiResource;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
@@ -11,8 +12,6 @@ import io.kvorum.client.objects.LabelSelectors;
 import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -67,14 +66,7 @@ public final class ClusterRoleController extends KeyedController {
                     .withRules(wanted)
                     .build());
             applied.withArrayProperty("rules");
-            context.api()
-                    .applyAt(
-                            "/apis/rbac.authorization.k8s.io/v1/clusterroles/"
-                                    + URLEncoder.encode(key.name(), StandardCharsets.UTF_8)
-                                            .replace("+", "%20"),
-                            applied,
-                            MANAGER,
-                            false);
+            context.api().applyAt(ApiResource.of(ClusterRole.class).path(key), applied, MANAGER, false);
         }
         return Result.done();
     }

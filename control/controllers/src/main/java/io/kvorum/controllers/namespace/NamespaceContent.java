@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.ObjectMetadata;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +79,7 @@ final class NamespaceContent {
         } else {
             for (ObjectMetadata item : items) {
                 String name = item.key().name();
-                api.deleteAt(resource.pathIn(namespace) + "/" + name, options);
+                api.deleteAt(resource.path(new ObjectKey(namespace, name)), options);
             }
         }
     }
