@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Headless Chromium that connects only to the lab's subnet, accepts the cluster's certificates and takes screenshots. Used by one thread. */
-final class PageBrowser implements AutoCloseable {
-    static final Path DRIVER = Path.of("/usr/bin/chromedriver");
+public final class PageBrowser implements AutoCloseable {
+    public static final Path DRIVER = Path.of("/usr/bin/chromedriver");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -26,7 +26,7 @@ final class PageBrowser implements AutoCloseable {
     private final Process driver;
     private final String session;
 
-    PageBrowser(String subnet) throws IOException {
+    public PageBrowser(String subnet) throws IOException {
         driver = new ProcessBuilder(DRIVER.toString(), "--port=0")
                 .redirectErrorStream(true)
                 .start();
@@ -52,7 +52,7 @@ final class PageBrowser implements AutoCloseable {
                         .asString();
     }
 
-    void open(String url) {
+    public void open(String url) {
         post(session + "/url", Map.of("url", url));
     }
 
@@ -62,7 +62,7 @@ final class PageBrowser implements AutoCloseable {
                 .asString();
     }
 
-    String text() {
+    public String text() {
         return evaluate("document.body.innerText");
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.e2e.volume;
 
+import io.kvorum.model.UrlHost;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -55,7 +56,7 @@ final class Ledger implements AutoCloseable {
     private Connection connect(String host, int timeoutSeconds) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:postgresql://%s:30432/postgres?user=postgres&sslmode=disable&connectTimeout=1&socketTimeout=%d"
-                        .formatted(site.lab.address(host), timeoutSeconds));
+                        .formatted(UrlHost.of(site.lab.address(host)), timeoutSeconds));
     }
 
     /** Waits for the commit of a transaction that begins after this call. */

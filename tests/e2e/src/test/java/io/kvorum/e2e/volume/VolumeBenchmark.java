@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -46,12 +47,18 @@ class VolumeBenchmark {
         site.deployDatabase("replicated");
         try (var ledger = new Ledger(site, "h2", "h3")) {
             for (int run = 0; run < RUNS; run++) {
+                time(
+                        "pod deletion without a move, until the next commit",
+                        ledger,
+                        site::owner,
+                        _ -> site.run("kubectl delete pod db-0"));
                 String drained = time(
                         "drain, until the next commit",
                         ledger,
+                        site::peer,
                         owner -> site.run("kubectl drain --ignore-daemonsets " + owner));
                 site.run("kubectl uncordon " + drained);
-                site.powerOn(time("power loss, until the next commit", ledger, lab::powerOff));
+                site.powerOn(time("power loss, until the next commit", ledger, site::peer, lab::powerOff));
                 site.awaitNodes();
             }
             assertThat(ledger.missing()).isEmpty();
@@ -60,14 +67,14 @@ class VolumeBenchmark {
         site.awaitHealthy();
     }
 
-    private String time(String event, Ledger ledger, Consumer<String> action) {
+    private String time(String event, Ledger ledger, Supplier<String> destination, Consumer<String> action) {
         ledger.awaitCommit("h2", "h3");
         site.awaitHealthy();
         String owner = site.owner();
-        String peer = site.peer();
+        String next = destination.get();
         long start = System.nanoTime();
         action.accept(owner);
-        ledger.awaitCommit(peer);
+        ledger.awaitCommit(next);
         table.add(event, Duration.ofNanos(System.nanoTime() - start));
         return owner;
     }

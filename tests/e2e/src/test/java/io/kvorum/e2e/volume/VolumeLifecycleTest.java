@@ -2,8 +2,12 @@ package io.kvorum.e2e.volume;
 
 import static io.kvorum.e2e.volume.GuestSite.CLAIM;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.health.PageBrowser;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -80,6 +84,18 @@ class VolumeLifecycleTest {
                 .doesNotContain(LAB.subnet());
         assertThat(site.failure("k3s volume promote %s --node h2 --accept-data-loss".formatted(CLAIM)))
                 .contains("is available");
+    }
+
+    @Test
+    @Order(1)
+    void theStatusPageShowsTheCopies() throws IOException {
+        assumeTrue(Files.isExecutable(PageBrowser.DRIVER), "no browser: apt-get install chromium chromium-driver");
+        try (var browser = new PageBrowser(LAB.subnet())) {
+            browser.open(site.run("k3s status --web | grep -o -m 1 'https://.*#code=.*'"));
+
+            site.until("the table of volumes", () -> browser.text().contains("Replicated volumes"));
+            assertThat(browser.text()).contains(CLAIM, "(mounted)", "(standby)");
+        }
     }
 
     @Test
@@ -186,6 +202,34 @@ class VolumeLifecycleTest {
     }
 
     @Test
+    @Order(6)
+    void aClaimWhoseFilesDoNotFitKeepsItsVolume() {
+        site.apply(GuestSite.claim("large", "local-path", "32Mi"));
+        site.apply("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: filler}
+                spec:
+                  restartPolicy: Never
+                  nodeSelector: {kubernetes.io/hostname: h2}
+                  containers: [{name: main, image: 'busybox:1', command: [dd, if=/dev/urandom, of=/data/file, bs=1M, count=48], volumeMounts: [{name: data, mountPath: /data}]}]
+                  volumes: [{name: data, persistentVolumeClaim: {claimName: large}}]
+                """);
+        site.awaitOutput("kubectl get pod filler", "Completed");
+        String volume =
+                site.run("kubectl delete pod filler >/dev/null; kubectl get pvc large -o jsonpath={.spec.volumeName}");
+
+        assertThat(site.failure("timeout 300 k3s volume migrate default/large")).contains("No space left");
+
+        assertThat(site.run("kubectl get pvc large")).contains("Bound", volume, "local-path");
+        assertThat(site.on("h2", "stat -c %%s %s/storage/%s_*/file".formatted(GuestSite.DATA, volume)))
+                .asInt()
+                .isEqualTo(48 << 20);
+        site.until("the deletion of the new volume", () -> site.volumes().size() == 1);
+        site.run("kubectl delete pvc large; kubectl wait --for delete --timeout 2m pv/" + volume);
+    }
+
+    @Test
     @Order(7)
     void aDeletedCopyIsCreatedAgain() {
         site.on(site.peer(), "rm -r %s/pvc-*".formatted(GuestSite.COPIES));
@@ -218,6 +262,21 @@ class VolumeLifecycleTest {
 
     @Test
     @Order(9)
+    void theCopyOfADeletedNodeIsReplacedOnANodeThatHadAnEarlierCopy() {
+        String returning = site.owner().equals("h2") ? "h3" : "h2";
+        LAB.powerOff("h4");
+        site.run("kubectl delete node h4");
+        site.powerOn(returning);
+        LAB.heal(returning);
+
+        site.until("a new copy", () -> site.peer().equals(returning));
+
+        assertIntact();
+        site.assertCopiesEqual();
+    }
+
+    @Test
+    @Order(10)
     void aSiteBackupIsRestoredWithoutAnyCopy() {
         ledger.close();
         site.run(
