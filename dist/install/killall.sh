@@ -142,6 +142,10 @@ for loop in /sys/block/loop*; do
 done
 helper=/sys/module/drbd/parameters/usermode_helper
 ! grep -qs '^/run/kvorum-volumes/' "$helper" || printf /sbin/drbdadm >"$helper"
+# A device that could not be stopped keeps its state.
+if ! grep -q " /run/kvorum-volumes/" /proc/self/mounts && [ -z "$(ls /run/kvorum-volumes/devices 2>/dev/null)" ]; then
+  rm -rf /run/kvorum-volumes
+fi
 [ ! -d /sys/fs/cgroup/kubepods.slice ] || systemctl stop kubepods.slice 2>/dev/null
 find /sys/fs/cgroup -depth -type d -path '*kubepods*' -exec rmdir {} + 2>/dev/null
 # Shims and runc share these directories between all containerd instances, so remove only unused entries.
