@@ -34,6 +34,10 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
             return whileDetached();
         }
         if (device.disk() == Disk.FAILED) {
+            if (!isOwner() && device.isConnected() && device.peerPrimary()) {
+                return CopyStep.WAIT; // Stopping would freeze the owner, which closes the link instead.
+            }
+
             boolean hasSuccessor = isOwner() && isPeerIn(State.JOINING) && device.primary() && device.isPeerUpToDate();
             return hasSuccessor ? CopyStep.of(Transition.INCLUDE) : CopyStep.of(Action.STOP);
         }
@@ -114,6 +118,9 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
     private CopyStep asPrimary(DeviceState device) {
         if (device.frozen() && !device.isConnected()) {
             return new CopyStep(Transition.EXCLUDE, Action.RESUME);
+        }
+        if (device.isConnected() && device.peerDisk() == Disk.FAILED) {
+            return new CopyStep(Transition.EXCLUDE, Action.CLOSE_LINK);
         }
         if (record.isRedundant() && !device.isSynchronized()) {
             return CopyStep.of(Transition.EXCLUDE);

@@ -19,6 +19,8 @@ public record CopyReport(Activity activity, int percent, String problem, Results
         MISSING,
         /** A resynchronization was interrupted, so its data is unusable. */
         INCOMPLETE,
+        /** The kernel has a request that it will never complete. */
+        HUNG,
         RESYNCHRONIZING,
         STANDBY,
         MOUNTED,

@@ -16,6 +16,8 @@ public record CopyStep(@Nullable Transition transition, Action action) {
         CONNECT,
         /** Drops the connection without telling the peer, so a primary freezes. */
         DISCONNECT,
+        /** Disconnects with the peer's agreement. That outdates the secondary, so the primary does not freeze. */
+        CLOSE_LINK,
         /** Fails unless the peer is connected. */
         PROMOTE,
         /** Disconnects and promotes. */

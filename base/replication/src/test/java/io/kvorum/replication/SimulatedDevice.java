@@ -124,6 +124,21 @@ final class SimulatedDevice {
         }
     }
 
+    void closeLink() {
+        SimulatedDevice source = primary ? this : other;
+        boolean isAgreed =
+                isLinked() && source.primary && source.disk == Disk.UP_TO_DATE && (primary || disk == Disk.UP_TO_DATE);
+        if (isAgreed) {
+            if (source.other.disk == Disk.UP_TO_DATE) {
+                source.other.disk = Disk.OUTDATED;
+                source.other.storedDisk = Disk.OUTDATED;
+            }
+            source.peerDisk = Disk.OUTDATED;
+            source.storedPeerOutdated = true;
+        }
+        loseLink(Link.STANDALONE);
+    }
+
     /** A secondary that disconnects gracefully marks itself as outdated, and the primary does not freeze. */
     void stop() {
         if (!primary && isLinked() && other.primary && disk == Disk.UP_TO_DATE && other.disk == Disk.UP_TO_DATE) {

@@ -119,7 +119,7 @@ final class Simulation {
 
     private void fault(Host host) {
         SimulatedDevice device = host.device;
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
             case 0 -> host.powerCycle();
             case 1 -> hosts.forEach(Host::powerCycle);
             case 2 -> host.restart();
@@ -134,6 +134,7 @@ final class Simulation {
                         host.copy.node(),
                         random.nextInt(4) == 0 ? anyHost().copy.node() : "");
             case 8 -> snapshot = record;
+            case 10 -> device.closeLink();
             case 9 -> {
                 record = snapshot.restored();
                 delayedRequests.clear();
@@ -239,6 +240,7 @@ final class Simulation {
                     device.discards = !stored.copy(copy.id()).orElseThrow().isCurrent();
                 }
                 case DISCONNECT -> device.loseLink(Link.STANDALONE);
+                case CLOSE_LINK -> device.closeLink();
                 case PROMOTE -> device.promote(false);
                 case PROMOTE_ALONE -> device.promote(true);
                 case RESUME -> device.continueAlone();

@@ -45,7 +45,7 @@ record CopyDirectory(Path root, String volume, String id) {
     }
 
     /** A full disk must not keep a volume frozen. Without the file, only the recovery from a restored datastore needs an administrator. */
-    boolean save(ReplicatedVolume state) {
+    boolean save(ReplicatedVolume state, boolean isRetry) {
         try {
             if (Files.notExists(path())) {
                 Directories.createPrivate(path());
@@ -59,7 +59,7 @@ record CopyDirectory(Path root, String volume, String id) {
             } catch (UncheckedIOException further) {
                 failure.addSuppressed(further);
             }
-            LOG.atWarn()
+            (isRetry ? LOG.atDebug() : LOG.atWarn())
                     .addKeyValue("volume", volume)
                     .addKeyValue("reason", failure.getMessage())
                     .log("failed to store the record of a replicated volume");

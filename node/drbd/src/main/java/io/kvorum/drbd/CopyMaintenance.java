@@ -97,7 +97,7 @@ final class CopyMaintenance {
         } else if (status.outOfSyncBytes() > 0
                 && completed.id() <= volume.lastVerification().verification()) {
             // The next connection copies the marked blocks from the owner, whose data the application has read.
-            operations.run("disconnect", device::disconnect);
+            operations.run("disconnect", device::closeLink);
         } else if (isDue
                 && DeviceStatus.read().values().stream()
                         .noneMatch(other -> other.state().link() == Link.VERIFYING)

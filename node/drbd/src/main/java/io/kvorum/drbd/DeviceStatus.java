@@ -12,11 +12,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A device's entry in {@code /proc/drbd}. */
-record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes) {
+/**
+ * A device's entry in {@code /proc/drbd}.
+ *
+ * @param hasIdleRequests true if open requests wait for neither the disk nor the peer
+ */
+record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes, boolean hasIdleRequests) {
     static final Path FILE = Path.of("/proc/drbd");
     private static final Pattern ENTRY = Pattern.compile(
-            "(?m)^ *(\\d+): cs:(\\w+) ro:(\\w+)/(\\w+) ds:(\\w+)/(\\w+) . ([rs]).*\\n.* oos:(\\d+)(?:\\n\\s*\\[[^:]*: *(\\d+))?");
+            "(?m)^ *(\\d+): cs:(\\w+) ro:(\\w+)/(\\w+) ds:(\\w+)/(\\w+) . ([rs]).*\\n.* lo:(?<local>-?\\d+) pe:(?<peer>-?\\d+) .* ap:(?<open>-?\\d+) .* oos:(?<oos>\\d+)(?:\\n\\s*\\[[^:]*: *(?<percent>\\d+))?");
 
     /** Returns the configured devices by minor number. */
     static Map<Integer, DeviceStatus> read() throws IOException {
@@ -41,8 +45,10 @@ record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes) {
                     Integer.valueOf(entry.group(1)),
                     new DeviceStatus(
                             state,
-                            entry.group(9) == null ? 0 : Integer.parseInt(entry.group(9)),
-                            Long.parseLong(entry.group(8)) << 10));
+                            entry.group("percent") == null ? 0 : Integer.parseInt(entry.group("percent")),
+                            Long.parseLong(entry.group("oos")) << 10,
+                            Long.parseLong(entry.group("open"))
+                                    > Long.parseLong(entry.group("local")) + Long.parseLong(entry.group("peer"))));
         }
         return devices;
     }

@@ -1,6 +1,7 @@
 package io.kvorum.drbd;
 
 import io.kvorum.files.Directories;
+import io.kvorum.network.CommandFailed;
 import io.kvorum.replication.DeviceState;
 import io.kvorum.replication.VolumePaths;
 import io.kvorum.replication.VolumeSpec;
@@ -141,6 +142,16 @@ final class DrbdDevice {
                 .isPresent()) {
             List<String> link = Files.readAllLines(runtime.resolve("link"));
             programs.drbdsetup("disconnect", link.get(0), link.get(1), "--force");
+        }
+    }
+
+    /** Avoids a freeze if the peer responds, because DRBD never completes a flush that is in flight when a freeze begins. */
+    void closeLink() throws IOException {
+        List<String> link = Files.readAllLines(runtime.resolve("link"));
+        try {
+            programs.drbdsetup("disconnect", link.get(0), link.get(1));
+        } catch (CommandFailed _) {
+            disconnect();
         }
     }
 

@@ -38,6 +38,7 @@ final class LocalCopy {
     private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration FIRST_SYNCHRONIZATION = Duration.ofSeconds(30);
+    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STABLE = Duration.ofSeconds(10);
     private static final Backoff REPETITION = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
@@ -52,6 +53,7 @@ final class LocalCopy {
     private final Stopwatch frozen = new Stopwatch();
     private final Stopwatch mounted = new Stopwatch();
     private final Stopwatch stable = new Stopwatch();
+    private final Stopwatch hung = new Stopwatch();
     /** Attaching and connecting succeed even if the disk or the handshake fails right afterwards, so their repetition is limited too. */
     private final Map<Action, Repetition> repetitions = new EnumMap<>(Action.class);
 
@@ -118,14 +120,18 @@ final class LocalCopy {
                 && self.isCurrent()
                 && status != null
                 && !status.state().isConnected();
+        boolean hasIdleRequests =
+                status != null && status.hasIdleRequests() && !status.state().frozen();
+        boolean isHung = hung.hasHeld(hasIdleRequests, HANG_TIMEOUT);
         boolean isSettled = step.equals(CopyStep.WAIT)
+                && !hasIdleRequests
                 && !awaitsOwner
                 && !operations.hasFailures()
                 && (isPublished || !plan.facts().contains(Fact.MOUNTED));
         var report = new CopyReport(
-                activity(seen),
+                isHung ? Activity.HUNG : activity(seen),
                 status == null ? 0 : status.percent(),
-                operations.problem(),
+                isHung ? "a request hangs in the kernel's DRBD; reboot this host" : operations.problem(),
                 maintenance.results(volume.report(self.id()).results()));
         return new Outcome(report, isSettled, awaitsOwner);
     }
@@ -243,6 +249,7 @@ final class LocalCopy {
                                 .orElseThrow(() -> new IOException("the address of this node or its peer is unknown")),
                         !plan.self().isCurrent());
             case DISCONNECT -> device.disconnect();
+            case CLOSE_LINK -> device.closeLink();
             case PROMOTE -> device.promote(false);
             case PROMOTE_ALONE -> {
                 device.disconnect();
@@ -290,7 +297,7 @@ final class LocalCopy {
                 && link.isPresent()
                 && !device.uses(link.get())
                 && records.request(Transition.CONFIRM)) {
-            operations.run("disconnect", device::disconnect);
+            operations.run("disconnect", device::closeLink);
         }
     }
 

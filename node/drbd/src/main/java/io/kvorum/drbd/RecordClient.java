@@ -64,7 +64,7 @@ final class RecordClient {
                         .isPresent()
                 && (!isSaved || stored == null || !stored.record().equals(volume.record()))) {
             stored = volume;
-            isSaved = copy.save(volume);
+            isSaved = copy.save(volume, !isSaved);
         }
         return last.accepted();
     }

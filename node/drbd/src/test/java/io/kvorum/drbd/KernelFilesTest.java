@@ -15,9 +15,9 @@ class KernelFilesTest {
                 version: 8.4.11 (api:1/proto:86-101)
                  1: cs:Unconfigured
                 17000: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   s-----
-                    ns:0 nr:0 dw:4 dr:0 al:8 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:0
+                    ns:0 nr:0 dw:4 dr:0 al:8 bm:0 lo:0 pe:0 ua:0 ap:1 ep:1 wo:f oos:0
                 17001: cs:SyncTarget ro:Secondary/Primary ds:Inconsistent/UpToDate C r-----
-                    ns:0 nr:178176 dw:178176 dr:0 al:8 bm:0 lo:1 pe:2 ua:0 ap:0 ep:1 wo:f oos:4
+                    ns:0 nr:178176 dw:178176 dr:0 al:8 bm:0 lo:1 pe:2 ua:0 ap:3 ep:1 wo:f oos:4
                 \t[============>.......] sync'ed: 68.8% (83776/261952)K
                 """);
 
@@ -28,7 +28,8 @@ class KernelFilesTest {
                                         new DeviceState(
                                                 Link.STANDALONE, true, false, Disk.UP_TO_DATE, Disk.UNKNOWN, true),
                                         0,
-                                        0),
+                                        0,
+                                        true),
                         17_001,
                                 new DeviceStatus(
                                         new DeviceState(
@@ -39,7 +40,8 @@ class KernelFilesTest {
                                                 Disk.UP_TO_DATE,
                                                 false),
                                         68,
-                                        4096)));
+                                        4096,
+                                        false)));
     }
 
     @Test

@@ -20,6 +20,7 @@ class DrbdBehaviourTest {
             }
             link() { drbd connect r$1 127.0.0.$1:7789 127.0.0.$((3 - $1)):7789 --protocol=C --connect-int=1 --ping-timeout=100 --ko-count=0; }
             cut() { drbd disconnect 127.0.0.2:7789 127.0.0.1:7789 --force; }
+            mute() { nft 'table inet test { chain in { type filter hook input priority 0; iif lo drop; }; }'; }
             write() { echo $1 | dd of=/dev/drbd1 bs=4096 conv=sync oflag=direct status=none; }
             stored() { dd if=/dev/mapper/disk$1 bs=4096 count=1 iflag=direct status=none | tr -d '\\0'; }
             """;
@@ -96,8 +97,7 @@ class DrbdBehaviourTest {
 
     @Test
     void resumingAfterADetachAcknowledgesAWriteThatThePeerLacks() {
-        run(
-                "nft 'table inet test { chain in { type filter hook input priority 0; iif lo drop; }; }'; (write second && echo acknowledged) >/run/result 2>&1 &");
+        run("mute; (write second && echo acknowledged) >/run/result 2>&1 &");
         site.until("the local write", () -> run("stored 1").equals("second"));
         awaitDevice("1: .* C s");
         assertThat(run("cat /run/result")).isEmpty();
@@ -114,5 +114,33 @@ class DrbdBehaviourTest {
         awaitDevice("2: cs:SyncTarget");
 
         assertThat(run("cut; ! drbd primary 2 2>&1")).contains("Need access to UpToDate data");
+    }
+
+    @Test
+    void aFlushThatIsInFlightWhenAFreezeBeginsNeverCompletes() {
+        run("dmsetup suspend --nolockfs disk1; sync /dev/drbd1 >/dev/null 2>&1 &");
+        awaitDevice("lo:1 .* ap:1 ");
+        run("cut");
+        awaitDevice("1: .* C s");
+        run("dmsetup resume disk1");
+        awaitDevice("lo:0 .* ap:1 ");
+
+        run("drbd resume-io 1; write second");
+
+        assertThat(run("cat /proc/drbd; pgrep -r D -x sync")).contains("lo:0 pe:0 ua:0 ap:1 ");
+    }
+
+    @Test
+    void aGracefulDisconnectFromAFailedDiskDoesNotFreeze() {
+        run("dmsetup wipe_table --force --nolockfs disk2; write second");
+        awaitDevice("1: .*UpToDate/Diskless");
+
+        assertThat(run("drbd disconnect 127.0.0.1:7789 127.0.0.2:7789; dmesg")).doesNotContain("susp( 0 -> 1");
+    }
+
+    @Test
+    void aGracefulDisconnectWithoutAResponseFreezes() {
+        assertThat(run("mute; drbd disconnect 127.0.0.1:7789 127.0.0.2:7789; cat /proc/drbd"))
+                .containsPattern("1: .*UpToDate/DUnknown +s");
     }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.e2e.volume;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.e2e.fixture.Lab;
 import java.util.List;
 import java.util.Random;
@@ -134,12 +136,16 @@ record VolumeFaults(GuestSite site, Ledger ledger, String owner, String peer, Ra
 
     /** The disk comes back with its old data and metadata that show no failure. */
     private void failDisk(String victim, String survivor) {
+        String freezes = "dmesg | grep 'susp( 0 -> 1' || true";
+        String before = site.on(survivor, freezes);
         site.on(victim, "dmsetup wipe_table --force --nolockfs copies");
         site.until(
                 "the record of the failed disk",
                 () -> site.owner().equals(survivor)
                         && !site.volume(GuestSite.CLAIM).at("/copies/1/current").asBoolean(true));
+        site.until("the end of the link", () -> site.deviceHas(survivor, "cs:StandAlone"));
         ledger.awaitCommit(survivor);
+        assertThat(site.on(survivor, freezes).lines()).isSubsetOf(before.lines().toList());
         site.lab.powerOff(victim);
         site.powerOn(victim);
     }

@@ -78,6 +78,29 @@ class VolumeFaultsTest {
 
     @Test
     @Order(2)
+    void aFlushThatHangsInTheKernelIsReportedAndEndsWithAReboot() {
+        String owner = site.owner();
+        site.inVolume(
+                GuestSite.CLAIM,
+                "fsfreeze --freeze ..; dmsetup suspend --nolockfs copies; sync /dev/drbd17000 >/dev/null 2>&1 &");
+        site.await(owner, "grep ' ap:1 ' /proc/drbd");
+        site.on(owner, "drbdsetup-84 suspend-io 17000; dmsetup resume copies");
+        site.await(owner, "grep ' lo:0 ' /proc/drbd");
+        LAB.cut(owner, site.peer());
+
+        site.until(
+                "the report",
+                () -> site.volume(GuestSite.CLAIM).path("message").asString("").contains("reboot this host"));
+
+        LAB.powerOff(owner);
+        site.powerOn(owner);
+        LAB.heal(owner);
+        awaitRecovery();
+        assertThat(ledger.missing()).isEmpty();
+    }
+
+    @Test
+    @Order(3)
     void commitsAreLostIfTheArbiterIsBypassed() {
         var faults = new VolumeFaults(site, ledger, site.owner(), site.peer(), new Random(0));
         LAB.cut(faults.owner(), faults.peer(), "h1");
