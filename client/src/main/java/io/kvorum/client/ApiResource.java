@@ -59,7 +59,7 @@ public record ApiResource(
         return (key.namespace().isEmpty() ? path() : pathIn(key.namespace())) + "/" + escaped(key.name());
     }
 
-    /** Escapes a path segment. The name of a role or a metric, or one from a reference that the API does not validate, can contain any character. */
+    /** Escapes a path segment. The name of a role or a metric, or one in an unvalidated reference, can contain any character. */
     public static String escaped(String segment) {
         return URLEncoder.encode(segment, StandardCharsets.UTF_8)
                 .replace("+", "%20")

@@ -79,7 +79,8 @@ public final class ObjectApi {
     }
 
     /**
-     * Returns true if the object's path can be built directly; false if fabric8 has to find the object's resource or namespace, or if its name is unusual.
+     * Returns true if the object's path can be built directly; false if fabric8 has to find the object's resource or namespace, or if
+     * its name is unusual.
      */
     private static boolean isAddressable(Class<? extends HasMetadata> kind, ObjectKey key) {
         return isAddressable(kind, key.namespace())

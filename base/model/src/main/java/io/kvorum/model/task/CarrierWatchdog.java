@@ -47,8 +47,7 @@ final class CarrierWatchdog {
             return;
         }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            // More threads would only slow down an overloaded host. The task's deadline reports a wait that does not
-            // end.
+            // More threads would only slow down an overloaded host. The task's deadline reports an endless wait.
             while (runnableCarriers()
                     >= BUSY_CARRIERS_PER_CPU * Runtime.getRuntime().availableProcessors()) {
                 if (probe.join(patience)) {

@@ -94,6 +94,10 @@ class CarrierWatchdogTest {
             isBusy.set(false);
             checker.join();
             scheduler.setParallelism(carriers);
+            while (scheduler.getMountedVirtualThreadCount() + scheduler.getQueuedVirtualThreadCount() > 0
+                    && !Thread.interrupted()) {
+                Thread.onSpinWait();
+            }
         }
     }
 }
