@@ -18,12 +18,7 @@
         <artifactId>jackson-dataformat-xml</artifactId>
         <version>3.2.2</version>
       </dependency>
-      <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
+    </dependencies>
   </dependencyManagement>
 
   <dependencies>
@@ -76,6 +71,11 @@
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-extended</artifactId>
       <version>27.0.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
