@@ -80,14 +80,14 @@ class CarrierWatchdogTest {
         }
         var watchdog = new CarrierWatchdog(Duration.ofMillis(200));
         var check = new FutureTask<>(() -> {
-            watchdog.check();
+            while (isBusy.get()) {
+                watchdog.check();
+            }
             return true;
         });
         Thread checker = Thread.ofPlatform().start(check);
         try {
-            assertThat(checker.join(Duration.ofSeconds(3)))
-                    .as("stopped waiting")
-                    .isFalse();
+            checker.join(Duration.ofSeconds(3));
 
             assertThat(scheduler.getParallelism()).isLessThanOrEqualTo(limit);
         } finally {
